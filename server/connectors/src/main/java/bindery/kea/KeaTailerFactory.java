@@ -44,7 +44,8 @@ public final class KeaTailerFactory {
     return new LeaseFileTailer(
         options,
         new ObservedJournal(
-            new KeaLeaseJournal(options.file(), options.pollInterval()), monitor::onExchange),
+            new KeaLeaseJournal(options.file(), options.pollInterval(), monitor::relayVariables),
+            monitor::onExchange),
         servers,
         adminServers,
         reporter,

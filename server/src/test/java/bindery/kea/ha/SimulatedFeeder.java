@@ -9,6 +9,7 @@ import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.reconcile.KeaReconciler;
 import bindery.kea.ha.server.KeaServer;
 import bindery.kea.ha.state.HaContext;
+import bindery.kea.lease.RelayVariables;
 import bindery.log.v1.Group;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
@@ -46,7 +47,7 @@ final class SimulatedFeeder implements ClusterFeed {
       throws IOException {
     this.simulation = simulation;
     time = simulation.time;
-    context = HaContext.open(options, new PrometheusRegistry(), time);
+    context = HaContext.open(options, new PrometheusRegistry(), time, () -> RelayVariables.NONE);
     session = simulation.cluster.open(options.feeder());
     engine =
         HaEngine.create(

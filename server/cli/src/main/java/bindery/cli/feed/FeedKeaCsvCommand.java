@@ -124,7 +124,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
     if (isFollowing) {
       return follow(file, feeder, monitor, accepted);
     }
-    try (FeedInput rows = KeaLeaseFileReader.open(file)) {
+    try (FeedInput rows = KeaLeaseFileReader.open(file, monitor.relayVariables())) {
       return new FeedRunner(
               rows, feeder, arguments.api(), command.getErr(), invocation.terminal(), !isAdding)
           .run()

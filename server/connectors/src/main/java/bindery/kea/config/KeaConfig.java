@@ -1,5 +1,6 @@
 package bindery.kea.config;
 
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaPrefixParser;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
@@ -67,13 +68,37 @@ public record KeaConfig(
     return !global.at("/config-control/config-databases").isEmpty();
   }
 
+  /** Returns the binding variables that can correct the relay data. */
+  RelayVariables relayVariables() {
+    return sendsOutdatedVariables() ? RelayVariables.NONE : definedVariables();
+  }
+
+  /** Kea calls its hooks in order, so an earlier HA hook sends the previous exchange's values. */
+  boolean sendsOutdatedVariables() {
+    return hook("ha").isPresent()
+        && hookIndex("ha") < hookIndex("lease_cmds")
+        && !definedVariables().isEmpty();
+  }
+
+  private RelayVariables definedVariables() {
+    return hook("lease_cmds")
+        .map(hook -> RelayVariables.of(hook.at("/parameters/binding-variables")))
+        .orElse(RelayVariables.NONE);
+  }
+
   /** Returns the entry of a hook library, such as {@code ha}. */
   Optional<JsonNode> hook(String name) {
-    for (JsonNode hook : global.path("hooks-libraries")) {
-      if (hook.path("library").asText().contains("libdhcp_" + name + ".")) {
-        return Optional.of(hook);
+    return Optional.ofNullable(global.path("hooks-libraries").get(hookIndex(name)));
+  }
+
+  // Returns -1 if Kea does not load the library.
+  private int hookIndex(String name) {
+    JsonNode hooks = global.path("hooks-libraries");
+    for (int index = 0; index < hooks.size(); index++) {
+      if (hooks.path(index).path("library").asText().contains("libdhcp_" + name + ".")) {
+        return index;
       }
     }
-    return Optional.empty();
+    return -1;
   }
 }

@@ -1,5 +1,6 @@
 package bindery.kea.config;
 
+import bindery.kea.lease.RelayVariables;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,8 +25,8 @@ import java.util.stream.Stream;
  * the file's socket is ignored if its {@link ServerFingerprint} shows another Kea.
  *
  * <p>Kea logs every command, so the server is asked much less often than this class is polled.
- * Thread-safe. All methods but {@link #onItem} and {@link #onExchange} block while a configuration
- * is being read.
+ * Thread-safe. All methods but {@link #onItem}, {@link #relayVariables} and {@link #onExchange}
+ * block while a configuration is being read.
  */
 public final class KeaConfigMonitor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -61,6 +62,7 @@ public final class KeaConfigMonitor {
   private Optional<IOException> mismatch = Optional.empty();
   private String socketToken = "";
   private String serverVersion = "";
+  private volatile RelayVariables relayVariables = RelayVariables.NONE;
 
   /**
    * Creates a monitor without reading anything.
@@ -95,6 +97,11 @@ public final class KeaConfigMonitor {
     if (exchange.hasSubnetId()) {
       unknownSubnets.onLease(exchange.getSubnetId(), exchange.getCltt());
     }
+  }
+
+  /** Returns the binding variables of the last poll's configuration. */
+  public RelayVariables relayVariables() {
+    return relayVariables;
   }
 
   /** Reads what has changed, and returns the result. */
@@ -143,6 +150,7 @@ public final class KeaConfigMonitor {
 
   private void use(KeaConfig config, OptionalLong changedMillis) {
     current = current.filter(config::equals).or(() -> Optional.of(config));
+    relayVariables = config.relayVariables();
     fileChangedMillis = changedMillis;
     changedFile = Optional.empty();
   }

@@ -53,7 +53,7 @@ public final class KeaConfigParser {
       store-extended-info cache-threshold cache-max-age client-class client-classes
       lease-database type persist data-directory config-control config-databases
       control-socket control-sockets socket-type socket-name
-          interfaces-config interfaces server-id identifier
+          interfaces-config interfaces server-id identifier binding-variables expression source
       hooks-libraries library parameters high-availability this-server-name mode peers url role
       send-lease-updates wait-backup-ack heartbeat-delay
       multi-threading enable-multi-threading http-dedicated-listener

@@ -24,6 +24,12 @@ public enum KeaRequirement {
       Impact.LEASES,
       "Kea extends leases without reporting it, so Bindery expires them early",
       "Set `\"cache-max-age\": 0`"),
+  HOOK_ORDER(
+      Feeders.BOTH,
+      "With [binding variables](#binding-variables) for the relay data, Kea loads `lease_cmds` before `ha`",
+      Impact.DETAILS,
+      "Kea sends outdated variables to its peers, so the feeder ignores them",
+      "Move `libdhcp_lease_cmds.so` above `libdhcp_ha.so` in `hooks-libraries`"),
   CONFIG_FILE(
       Feeders.BOTH,
       "The feeder can read Kea's configuration",
@@ -197,6 +203,7 @@ public enum KeaRequirement {
     return switch (this) {
       case STORE_EXTENDED_INFO,
           LEASE_CACHE,
+          HOOK_ORDER,
           CONFIG_SYNTAX,
           MEMFILE,
           LEASE_COMMANDS,

@@ -98,6 +98,9 @@ public final class KeaSettings {
                         + (config.isFromServer() || VERSION.matcher(version).lookingAt()
                             ? ""
                             : " (assuming Kea 3, because the version is unknown)")));
+    if (config.sendsOutdatedVariables()) {
+      problems.put(KeaRequirement.HOOK_ORDER, "Kea loads the ha hook before the lease_cmds hook");
+    }
     if (config.isTruncated()) {
       problems.put(KeaRequirement.CONFIG_SIZE, KeaConfigParser.describeLimit());
     }

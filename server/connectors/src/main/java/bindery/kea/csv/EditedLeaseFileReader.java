@@ -6,6 +6,7 @@ import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedInput;
 import bindery.feeder.LineReader;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -25,12 +26,15 @@ final class EditedLeaseFileReader implements FeedInput {
 
   private final List<KeaLeaseFile> files;
   private final List<Table> tables = new ArrayList<>();
+  private final RelayVariables variables;
   private long bytesTotal;
   private int current;
 
   /** Reads the headers, and then takes ownership of the files. */
-  EditedLeaseFileReader(List<KeaLeaseFile> files) throws IOException, KeaFormatException {
+  EditedLeaseFileReader(List<KeaLeaseFile> files, RelayVariables variables)
+      throws IOException, KeaFormatException {
     this.files = files;
+    this.variables = variables;
     for (KeaLeaseFile file : files) {
       LineReader lines = file.rewind();
       Optional<LeaseFileDialect> dialect = LeaseFileDialect.readHeader(file.name(), lines);
@@ -71,14 +75,15 @@ final class EditedLeaseFileReader implements FeedInput {
     return null;
   }
 
-  private static FeedEntry parseRow(Table table) {
+  private FeedEntry parseRow(Table table) {
     LineRange line = LineRange.of(table.name(), table.lines().lineNumber());
     if (table.lines().isTooLong()) {
       return new Malformed(line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes");
     }
     try {
       byte[] row = table.dialect().toKeaForm(table.lines().bytes());
-      return LeaseRowParser.toEntry(table.dialect().columns(), row, line, cells -> false);
+      return LeaseRowParser.toEntry(
+          table.dialect().columns(), row, line, cells -> false, variables);
     } catch (MalformedLeaseException e) {
       return new Malformed(line, String.valueOf(e.getMessage()));
     }

@@ -12,6 +12,7 @@ import bindery.feeder.LineReader;
 import bindery.feeder.tail.FileSignature;
 import bindery.feeder.tail.IdentifiedFile;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import bindery.v1.Exchange;
 import java.io.Closeable;
@@ -41,6 +42,7 @@ final class KeaLeaseFile implements Closeable {
   private final FileIdentity identity;
   private final long sizeAtOpen;
   private final int sortBufferBytes;
+  private final RewrittenRows rewritten = new RewrittenRows();
   private LineReader lines;
   private boolean isScanned; // for sorted rows
   private @Nullable SortedRows sorted; // null unless some of them are unread
@@ -147,14 +149,14 @@ final class KeaLeaseFile implements Closeable {
    *
    * @throws KeaFormatException if this is not a DHCPv6 lease file
    */
-  @Nullable FeedEntry next() throws IOException, KeaFormatException {
+  @Nullable FeedEntry next(RelayVariables variables) throws IOException, KeaFormatException {
     if (!readHeader()) {
       return null;
     }
     if (!isScanned) {
       scanSortedRows();
     }
-    FeedEntry entry = nextSortedRow();
+    FeedEntry entry = nextSortedRow(variables);
     if (entry == null && nextLine()) {
       position = lines.position(identity);
       LineRange line = LineRange.of(name, lines.lineNumber());
@@ -162,7 +164,7 @@ final class KeaLeaseFile implements Closeable {
           lines.isTooLong()
               ? new Malformed(
                   line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
-              : parseRow(lines.bytes(), line);
+              : parseRow(lines.bytes(), line, variables);
     }
     bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
     return entry;
@@ -170,11 +172,13 @@ final class KeaLeaseFile implements Closeable {
 
   /**
    * Adds the unread rows to the index, so that a row with a later one is not returned as current.
+   * With binding variables, it also finds the {@link RewrittenRows}.
    *
    * @param before the number of lines in earlier files
    * @return that number including this file
    */
-  long addTo(LastRowIndex index, long before) throws IOException, KeaFormatException {
+  long addTo(LastRowIndex index, long before, RelayVariables variables)
+      throws IOException, KeaFormatException {
     if (!readHeader()) {
       return before;
     }
@@ -192,12 +196,23 @@ final class KeaLeaseFile implements Closeable {
       if (!address.isEmpty()) {
         index.add(address, before + lines.lineNumber());
       }
+      if (!variables.isEmpty()) {
+        trySplit(lines.bytes()).ifPresent(cells -> rewritten.add(cells, lines.lineNumber()));
+      }
     }
     lastRows = index;
     rowsBefore = before;
     indexedLines = lines.lineNumber();
     seek(offset, line);
     return before + indexedLines;
+  }
+
+  private Optional<LeaseRowCells> trySplit(byte[] row) {
+    try {
+      return Optional.of(requireColumns().split(row));
+    } catch (MalformedLeaseException e) {
+      return Optional.empty(); // reported when the row is read
+    }
   }
 
   private String addressOf(byte[] row) {
@@ -225,10 +240,10 @@ final class KeaLeaseFile implements Closeable {
     seek(lines.offset(), lines.lineNumber());
   }
 
-  private @Nullable FeedEntry nextSortedRow() throws IOException {
+  private @Nullable FeedEntry nextSortedRow(RelayVariables variables) throws IOException {
     while (sorted != null) {
       SortedRows.Row row = sorted.next();
-      FeedEntry entry = isBlank(row.bytes) ? null : parseSortedRow(row, sorted);
+      FeedEntry entry = isBlank(row.bytes) ? null : parseSortedRow(row, sorted, variables);
       if (sorted.unreadBytes() == 0) {
         FilePosition end = sorted.end();
         sorted = null;
@@ -243,23 +258,29 @@ final class KeaLeaseFile implements Closeable {
   }
 
   /** Parses a row, together with the next one if both come from the same exchange. */
-  private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows) throws IOException {
+  private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows, RelayVariables variables)
+      throws IOException {
     SortedRows.Row following = rows.peekSameClient(row);
-    Exchange joined = following == null ? null : join(row, following);
+    Exchange joined = following == null ? null : join(row, following, variables);
     if (joined == null) {
-      return parseRow(row.bytes, LineRange.of(name, row.line));
+      return parseRow(row.bytes, LineRange.of(name, row.line), variables);
     }
     var unused = rows.next();
     return new Update(new LineRange(name, row.line, row.line, 2), joined);
   }
 
-  private @Nullable Exchange join(SortedRows.Row first, SortedRows.Row second) {
+  private @Nullable Exchange join(
+      SortedRows.Row first, SortedRows.Row second, RelayVariables variables) {
+    if (rewritten.contains(first.line) || rewritten.contains(second.line)) {
+      return null;
+    }
     try {
       LeaseRowCells one = requireColumns().split(first.bytes);
       LeaseRowCells other = requireColumns().split(second.bytes);
       boolean isCurrent = isCurrent(one, first.line);
       return isCurrent == isCurrent(other, second.line)
-          ? LeaseRowParser.of(one).toExchangeWith(LeaseRowParser.of(other), isCurrent)
+          ? LeaseRowParser.of(one, variables)
+              .toExchangeWith(LeaseRowParser.of(other, variables), isCurrent)
           : null;
     } catch (MalformedLeaseException e) {
       return null; // parsing the rows one by one reports the error with its line
@@ -289,9 +310,12 @@ final class KeaLeaseFile implements Closeable {
         : Optional.empty();
   }
 
-  private FeedEntry parseRow(byte[] row, LineRange line) {
+  private FeedEntry parseRow(byte[] row, LineRange line, RelayVariables variables) {
+    if (rewritten.contains(line.first())) {
+      return new Ignored(line, IgnoreReason.REWRITTEN.label());
+    }
     return LeaseRowParser.toEntry(
-        requireColumns(), row, line, cells -> isCurrent(cells, line.first()));
+        requireColumns(), row, line, cells -> isCurrent(cells, line.first()), variables);
   }
 
   private LeaseFileColumns requireColumns() {

@@ -2,6 +2,7 @@ package bindery.kea.csv;
 
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedInput;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,11 +35,18 @@ import org.jspecify.annotations.Nullable;
 public final class KeaLeaseFileReader implements FeedInput {
   private final List<KeaLeaseFile> files;
   private final long bytesTotal;
+  private final RelayVariables variables;
   private int current;
 
-  private KeaLeaseFileReader(List<KeaLeaseFile> files, long bytesTotal) {
+  private KeaLeaseFileReader(List<KeaLeaseFile> files, long bytesTotal, RelayVariables variables) {
     this.files = files;
+    this.variables = variables;
     this.bytesTotal = bytesTotal;
+  }
+
+  /** Opens the files of a Kea whose configuration is unknown, so binding variables are ignored. */
+  public static FeedInput open(Path base) throws IOException, KeaFormatException {
+    return open(base, RelayVariables.NONE);
   }
 
   /**
@@ -47,11 +55,12 @@ public final class KeaLeaseFileReader implements FeedInput {
    * @throws IOException if none exists or one cannot be read
    * @throws KeaFormatException if one is not a DHCPv6 lease file
    */
-  public static FeedInput open(Path base) throws IOException, KeaFormatException {
+  public static FeedInput open(Path base, RelayVariables variables)
+      throws IOException, KeaFormatException {
     List<KeaLeaseFile> set = LeaseFileSet.open(base);
     try {
       if (EditedLeaseFileReader.isAnyEdited(set)) {
-        return new EditedLeaseFileReader(set);
+        return new EditedLeaseFileReader(set, variables);
       }
       boolean anyHeader = false;
       long bytesTotal = 0;
@@ -62,8 +71,8 @@ public final class KeaLeaseFileReader implements FeedInput {
       if (!anyHeader) {
         throw new KeaFormatException(base + ": no header line (expected address,duid,...)");
       }
-      LeaseFileSet.findLastRows(set);
-      return new KeaLeaseFileReader(set, bytesTotal);
+      LeaseFileSet.findLastRows(set, variables);
+      return new KeaLeaseFileReader(set, bytesTotal, variables);
     } catch (IOException | KeaFormatException | RuntimeException e) {
       LeaseFileSet.close(set);
       throw e;
@@ -87,9 +96,9 @@ public final class KeaLeaseFileReader implements FeedInput {
     return null;
   }
 
-  private static @Nullable FeedEntry readRow(KeaLeaseFile file) throws IOException {
+  private @Nullable FeedEntry readRow(KeaLeaseFile file) throws IOException {
     try {
-      return file.next();
+      return file.next(variables);
     } catch (KeaFormatException e) {
       throw new IOException(e.getMessage(), e);
     }

@@ -3,20 +3,24 @@ package bindery.kea.csv;
 import bindery.feeder.FilePosition;
 import bindery.feeder.tail.GapException;
 import bindery.feeder.tail.LeaseJournal;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Supplier;
 
 /** Opens a Kea memfile lease file and its cleanup files for tailing. */
 public final class KeaLeaseJournal implements LeaseJournal {
   private final Path file;
   private final Duration pollInterval;
+  private final Supplier<RelayVariables> variables;
 
-  public KeaLeaseJournal(Path file, Duration pollInterval) {
+  public KeaLeaseJournal(Path file, Duration pollInterval, Supplier<RelayVariables> variables) {
     this.file = file;
     this.pollInterval = pollInterval;
+    this.variables = variables;
   }
 
   @Override
@@ -40,11 +44,11 @@ public final class KeaLeaseJournal implements LeaseJournal {
 
   @Override
   public Tail open() throws IOException {
-    return KeaLeaseTail.open(file, pollInterval, System::nanoTime);
+    return KeaLeaseTail.open(file, pollInterval, variables, System::nanoTime);
   }
 
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
-    return KeaLeaseTail.resume(file, position, pollInterval, System::nanoTime);
+    return KeaLeaseTail.resume(file, position, pollInterval, variables, System::nanoTime);
   }
 }

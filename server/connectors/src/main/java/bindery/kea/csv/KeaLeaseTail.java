@@ -5,6 +5,7 @@ import bindery.feeder.FileIdentity;
 import bindery.feeder.FilePosition;
 import bindery.feeder.tail.GapException;
 import bindery.feeder.tail.LeaseJournal;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -16,6 +17,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,7 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
 
   private final Path base;
   private final Duration interval;
+  private final Supplier<RelayVariables> variables;
   private final LongSupplier nanoClock;
   private final Deque<KeaLeaseFile> files; // the first is being read; the last is the newest
   private final KeaLeaseFile newestAtOpen;
@@ -51,10 +54,15 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
   private boolean isIndexed;
 
   private KeaLeaseTail(
-      Path base, Duration interval, LongSupplier nanoClock, Collection<KeaLeaseFile> files)
+      Path base,
+      Duration interval,
+      Supplier<RelayVariables> variables,
+      LongSupplier nanoClock,
+      Collection<KeaLeaseFile> files)
       throws IOException {
     this.base = base;
     this.interval = interval;
+    this.variables = variables;
     this.nanoClock = nanoClock;
     this.files = new ArrayDeque<>(files);
     newestAtOpen = this.files.getLast();
@@ -70,7 +78,8 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
    * @param interval the poll interval for renames
    * @throws NoSuchFileException if the lease file itself is missing, even if cleanup files exist
    */
-  static KeaLeaseTail open(Path base, Duration interval, LongSupplier nanoClock)
+  static KeaLeaseTail open(
+      Path base, Duration interval, Supplier<RelayVariables> variables, LongSupplier nanoClock)
       throws IOException {
     List<KeaLeaseFile> set = LeaseFileSet.open(base);
     boolean succeeded = false;
@@ -78,7 +87,7 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
       if (!set.get(set.size() - 1).name().equals(base.toString())) {
         throw new NoSuchFileException(base.toString(), null, "no such lease file");
       }
-      KeaLeaseTail tail = new KeaLeaseTail(base, interval, nanoClock, set);
+      KeaLeaseTail tail = new KeaLeaseTail(base, interval, variables, nanoClock, set);
       succeeded = true;
       return tail;
     } finally {
@@ -94,7 +103,11 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
    * @throws GapException if neither is the file that was read, or the row has changed
    */
   static KeaLeaseTail resume(
-      Path base, FilePosition position, Duration interval, LongSupplier nanoClock)
+      Path base,
+      FilePosition position,
+      Duration interval,
+      Supplier<RelayVariables> variables,
+      LongSupplier nanoClock)
       throws IOException, GapException {
     for (Path path : List.of(base, LeaseFileSet.withSuffix(base, ".1"), base)) {
       Optional<FileIdentity> identity = FileIdentity.find(path);
@@ -109,7 +122,8 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
                   "%s: line %s has changed since it was read (expected Kea to only append rows)"
                       .formatted(path, position.line()));
             }
-            KeaLeaseTail tail = new KeaLeaseTail(base, interval, nanoClock, List.of(file));
+            KeaLeaseTail tail =
+                new KeaLeaseTail(base, interval, variables, nanoClock, List.of(file));
             succeeded = true;
             return tail;
           }
@@ -159,10 +173,10 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
     try {
       if (!isIndexed) {
         // Also after resuming: the cluster may have rows from beyond the saved position.
-        LeaseFileSet.findLastRows(files);
+        LeaseFileSet.findLastRows(files, variables.get());
         isIndexed = true;
       }
-      return file.next();
+      return file.next(variables.get());
     } catch (KeaFormatException e) {
       throw new GapException(String.valueOf(e.getMessage()));
     }

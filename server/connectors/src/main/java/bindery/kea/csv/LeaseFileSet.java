@@ -1,6 +1,7 @@
 package bindery.kea.csv;
 
 import bindery.feeder.FileIdentity;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,11 +76,12 @@ final class LeaseFileSet {
   }
 
   /** Reads ahead to find the last row of each lease. Call it once, before reading a row. */
-  static void findLastRows(Iterable<KeaLeaseFile> files) throws IOException, KeaFormatException {
+  static void findLastRows(Iterable<KeaLeaseFile> files, RelayVariables variables)
+      throws IOException, KeaFormatException {
     LastRowIndex index = new LastRowIndex();
     long lines = 0;
     for (KeaLeaseFile file : files) {
-      lines = file.addTo(index, lines);
+      lines = file.addTo(index, lines, variables);
     }
     if (index.hasOverflowed()) {
       LOG.warn(

@@ -4,6 +4,7 @@ import bindery.kea.lease.KeaCsvEscapes;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.lease.RelayInfoParser;
 import bindery.kea.lease.RelayInfoScanner;
+import bindery.kea.lease.RelayVariables;
 import bindery.v1.RelayHop;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -44,6 +45,13 @@ final class LeaseRowCells {
     return index < count
         ? new String(row, starts[index], end(index) - starts[index], StandardCharsets.ISO_8859_1)
         : "";
+  }
+
+  /** Returns the row without the content of one cell, with one char per byte. */
+  String textWithout(String column) {
+    int index = columns.indexOf(column);
+    String text = LeaseFileColumns.text(row);
+    return index < count ? text.substring(0, starts[index]) + text.substring(end(index)) : text;
   }
 
   /** Returns whether both rows have the same bytes in a column, or both lack it. */
@@ -135,14 +143,14 @@ final class LeaseRowCells {
   }
 
   /** Returns the relays in the user context, outermost first. */
-  List<RelayHop> relays() throws MalformedLeaseException {
+  List<RelayHop> relays(RelayVariables variables) throws MalformedLeaseException {
     int index = columns.indexOf("user_context");
     if (index >= count || starts[index] == end(index)) {
       return List.of();
     }
-    List<RelayHop> relays = RelayInfoScanner.relays(row, starts[index], end(index));
+    List<RelayHop> relays = RelayInfoScanner.relays(row, starts[index], end(index), variables);
     return relays != null
         ? relays
-        : RelayInfoParser.relays(KeaCsvEscapes.unescape(text("user_context")));
+        : RelayInfoParser.relays(KeaCsvEscapes.unescape(text("user_context")), variables);
   }
 }

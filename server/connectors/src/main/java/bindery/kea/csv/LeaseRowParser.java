@@ -10,6 +10,7 @@ import bindery.kea.lease.InvalidClientException;
 import bindery.kea.lease.KeaCsvEscapes;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaPrefixParser;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
@@ -29,12 +30,15 @@ final class LeaseRowParser {
   private static final int ADDRESS_CHARS_MAX = 45; // characters of an IPv6 address
 
   private final LeaseRowCells cells;
+  private final RelayVariables variables;
   private final int type;
   private final int state;
   private final long valid;
 
-  private LeaseRowParser(LeaseRowCells cells) throws MalformedLeaseException {
+  private LeaseRowParser(LeaseRowCells cells, RelayVariables variables)
+      throws MalformedLeaseException {
     this.cells = cells;
+    this.variables = variables;
     type = type(cells);
     state =
         (int)
@@ -43,16 +47,21 @@ final class LeaseRowParser {
     valid = cells.number("valid_lifetime", 0, DhcpTime.INFINITY);
   }
 
-  static LeaseRowParser of(LeaseRowCells cells) throws MalformedLeaseException {
-    return new LeaseRowParser(cells);
+  static LeaseRowParser of(LeaseRowCells cells, RelayVariables variables)
+      throws MalformedLeaseException {
+    return new LeaseRowParser(cells, variables);
   }
 
   /** Converts a row to an update, or to an entry that says why it cannot be fed. */
   static FeedEntry toEntry(
-      LeaseFileColumns columns, byte[] row, LineRange line, Predicate<LeaseRowCells> isCurrent) {
+      LeaseFileColumns columns,
+      byte[] row,
+      LineRange line,
+      Predicate<LeaseRowCells> isCurrent,
+      RelayVariables variables) {
     try {
       LeaseRowCells cells = columns.split(row);
-      LeaseRowParser parser = of(cells);
+      LeaseRowParser parser = of(cells, variables);
       Optional<IgnoreReason> ignoreReason = parser.ignoreReason();
       return ignoreReason.isPresent()
           ? new Ignored(line, ignoreReason.get().label())
@@ -98,7 +107,7 @@ final class LeaseRowParser {
         cells.text("duid"),
         cells.text("hwaddr"),
         new String(hostname, StandardCharsets.UTF_8),
-        cells::relays);
+        () -> cells.relays(variables));
   }
 
   private static int type(LeaseRowCells cells) throws MalformedLeaseException {

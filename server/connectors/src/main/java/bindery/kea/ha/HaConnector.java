@@ -79,7 +79,8 @@ public final class HaConnector implements AutoCloseable {
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -126,12 +127,8 @@ public final class HaConnector implements AutoCloseable {
       Consumer<ApiException> onFatalError)
       throws IOException {
     PrometheusRegistry registry = new PrometheusRegistry();
-    HaContext context = HaContext.open(options, registry, Scheduler.SYSTEM);
-    HaMetrics metrics = context.metrics();
-    GapTracker gaps = context.gaps();
     List<KeaHaClient> keaClients =
         options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
-    CommitWaitPolicy commitWait = context.commitWait();
     KeaConfigMonitor config =
         new KeaConfigMonitor(
             options.controlSocket(),
@@ -139,6 +136,10 @@ public final class HaConnector implements AutoCloseable {
             keaClients,
             System.getenv(),
             System::nanoTime);
+    HaContext context = HaContext.open(options, registry, Scheduler.SYSTEM, config::relayVariables);
+    HaMetrics metrics = context.metrics();
+    GapTracker gaps = context.gaps();
+    CommitWaitPolicy commitWait = context.commitWait();
     KeaLinkSync links = createLinkSync(options, config, adminServers);
     links.onBackupAck(commitWait::update);
     LinkSyncThread linkSync = new LinkSyncThread(links);

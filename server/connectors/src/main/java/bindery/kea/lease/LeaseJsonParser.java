@@ -23,13 +23,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 public final class LeaseJsonParser {
   private LeaseJsonParser() {}
 
-  public static KeaLease parse(JsonNode lease) throws MalformedLeaseException {
+  public static KeaLease parse(JsonNode lease, RelayVariables variables)
+      throws MalformedLeaseException {
     if (!lease.isObject()) {
       throw new MalformedLeaseException("the lease is not a JSON object");
     }
     long valid = number(lease, "valid-lft", 0, DhcpTime.INFINITY);
     JsonNode context = lease.path("user-context");
-    RelaySupplier relays = () -> RelayInfoParser.relays(context);
+    RelaySupplier relays = () -> RelayInfoParser.relays(context, variables);
     return new KeaLease(
         key(lease),
         (int) number(lease, "state", KeaLease.STATE_HELD, KeaLease.STATE_REGISTERED),

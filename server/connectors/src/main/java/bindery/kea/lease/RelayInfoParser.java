@@ -11,7 +11,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
 import java.nio.charset.CharacterCodingException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Parses the relay information that Kea stores in a lease's user context when {@code
@@ -24,7 +26,8 @@ import java.util.List;
  *
  * The outermost relay comes first. Until Kea 2.3.2 the key was {@code relays}. Since 2.3.2 Kea also
  * writes {@code remote-id} and {@code relay-id}; they are ignored because they duplicate {@code
- * options}, which every version writes. Other keys belong to other hooks.
+ * options}, which every version writes. {@link RelayVariables} reads {@code binding-variables}.
+ * Other keys belong to other hooks.
  */
 public final class RelayInfoParser {
   // Trailing tokens reveal a truncated row that is joined with the next one.
@@ -39,15 +42,25 @@ public final class RelayInfoParser {
    * @param json the unescaped JSON text
    * @throws MalformedLeaseException if the text is not a JSON object or the relays are invalid
    */
-  public static List<RelayHop> relays(byte[] json) throws MalformedLeaseException {
+  public static List<RelayHop> relays(byte[] json, RelayVariables variables)
+      throws MalformedLeaseException {
     if (json.length == 0) {
       return List.of();
     }
-    return relays(parseJson(json));
+    return relays(parseJson(json), variables);
   }
 
-  public static List<RelayHop> relays(JsonNode context) throws MalformedLeaseException {
+  public static List<RelayHop> relays(JsonNode context, RelayVariables variables)
+      throws MalformedLeaseException {
     JsonNode isc = context.path("ISC");
+    Map<String, String> values = new HashMap<>();
+    isc.path("binding-variables")
+        .properties()
+        .forEach(each -> values.put(each.getKey(), each.getValue().asText()));
+    return variables.correct(storedRelays(isc), values);
+  }
+
+  private static List<RelayHop> storedRelays(JsonNode isc) throws MalformedLeaseException {
     JsonNode list = isc.has("relay-info") ? isc.get("relay-info") : isc.path("relays");
     if (list.isMissingNode()) {
       return List.of();

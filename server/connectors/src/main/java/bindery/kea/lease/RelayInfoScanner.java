@@ -7,8 +7,10 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  * handles every other cell and reports all errors.
  */
 public final class RelayInfoScanner {
-  private static final byte[] START = escaped("{ \"ISC\": { \"relay-info\": [ ");
-  private static final byte[] OLD_START = escaped("{ \"ISC\": { \"relays\": [ ");
+  private static final byte[] START = escaped("{ \"ISC\": { ");
+  private static final byte[] VARIABLES = escaped("\"binding-variables\": { \"");
+  private static final byte[] VALUE = escaped("\": \"");
+  private static final byte[] NEXT_VARIABLE = escaped("\", \"");
+  private static final byte[] VARIABLES_END = escaped("\" }, ");
+  private static final byte[] RELAYS = escaped("\"relay-info\": [ ");
+  private static final byte[] OLD_RELAYS = escaped("\"relays\": [ ");
   private static final byte[] HOP = escaped("{ \"hop\": ");
   private static final byte[] LINK = escaped(", \"link\": \"");
   private static final byte[] OPTIONS = escaped("\", \"options\": \"0x");
@@ -47,12 +54,50 @@ public final class RelayInfoScanner {
   }
 
   /** Returns the relays in {@code row[from, to)}, or null if the cell has any other form. */
-  public static @Nullable List<RelayHop> relays(byte[] row, int from, int to) {
-    return new RelayInfoScanner(row, from, to).readRelays();
+  public static @Nullable List<RelayHop> relays(
+      byte[] row, int from, int to, RelayVariables variables) {
+    return new RelayInfoScanner(row, from, to).readContext(variables);
+  }
+
+  private @Nullable List<RelayHop> readContext(RelayVariables variables) {
+    Map<String, String> values = skip(START) ? readVariables() : null;
+    if (values == null) {
+      return null;
+    }
+    List<RelayHop> stored = readRelays();
+    return stored == null ? null : variables.correct(stored, values);
+  }
+
+  private @Nullable Map<String, String> readVariables() {
+    if (!skip(VARIABLES)) {
+      return Map.of();
+    }
+    Map<String, String> values = new HashMap<>();
+    do {
+      String name = readPlainText();
+      if (!skip(VALUE)) {
+        return null;
+      }
+      values.put(name, readPlainText());
+    } while (skip(NEXT_VARIABLE));
+    return skip(VARIABLES_END) ? values : null;
+  }
+
+  // Stops at a quote, and at anything that needs decoding, so that the next literal does not match.
+  private String readPlainText() {
+    int from = position;
+    while (position < end
+        && row[position] >= ' '
+        && row[position] != '"'
+        && row[position] != '&'
+        && row[position] != '\\') {
+      position++;
+    }
+    return new String(row, from, position - from, StandardCharsets.ISO_8859_1);
   }
 
   private @Nullable List<RelayHop> readRelays() {
-    if (!skip(START) && !skip(OLD_START)) {
+    if (!skip(RELAYS) && !skip(OLD_RELAYS)) {
       return null;
     }
     List<RelayHop> hops = new ArrayList<>(2);

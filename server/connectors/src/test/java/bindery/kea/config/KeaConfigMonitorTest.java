@@ -288,6 +288,27 @@ final class KeaConfigMonitorTest {
   }
 
   @Test
+  void bindingVariables_countWhileKeaEvaluatesThemBeforeItsHaHook() throws Exception {
+    String ha = "{'library': 'libdhcp_ha.so'}";
+    String commands =
+        "{'library': 'libdhcp_lease_cmds.so', 'parameters': {'binding-variables': [{'name': 'peer',"
+            + " 'source': 'query', 'expression': 'addrtotext(relay6[0].peeraddr)'}]}}";
+
+    assertThat(reloadWithHooks(3, commands, ha)).isEmpty();
+    assertThat(monitor.relayVariables().isEmpty()).isFalse();
+    assertThat(reloadWithHooks(2, ha, commands)).containsExactly("hook-order");
+    assertThat(monitor.relayVariables().isEmpty()).isTrue();
+    assertThat(reloadWithHooks(1, ha, "{'library': 'libdhcp_lease_cmds.so'}")).isEmpty();
+  }
+
+  private List<String> reloadWithHooks(int secondsAgo, String... hooks)
+      throws InterruptedException {
+    serve(RIGHT + ", 'hooks-libraries': " + List.of(hooks));
+    setStatus(secondsAgo, "a");
+    return runFor(21);
+  }
+
+  @Test
   void networkName_fromTheServer_isDecodedAsUtf8() throws Exception {
     serve(
         "'shared-networks': [{'name': 'S\\u00c3\\u00bcd', 'subnet6': [{'subnet': '2001:db8::/64'}]}]");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FilePosition;
 import bindery.feeder.tail.GapException;
+import bindery.kea.lease.RelayVariables;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -40,13 +41,15 @@ final class KeaLeaseTailTest {
   }
 
   private KeaLeaseTail openTail() throws IOException {
-    KeaLeaseTail tail = KeaLeaseTail.open(kea.base, INTERVAL, () -> nanos);
+    KeaLeaseTail tail =
+        KeaLeaseTail.open(kea.base, INTERVAL, () -> RelayVariables.NONE, () -> nanos);
     opened.add(tail);
     return tail;
   }
 
   private KeaLeaseTail resume(FilePosition position) throws Exception {
-    KeaLeaseTail tail = KeaLeaseTail.resume(kea.base, position, INTERVAL, () -> nanos);
+    KeaLeaseTail tail =
+        KeaLeaseTail.resume(kea.base, position, INTERVAL, () -> RelayVariables.NONE, () -> nanos);
     opened.add(tail);
     return tail;
   }

@@ -8,6 +8,7 @@ import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FilePosition;
+import bindery.kea.lease.RelayVariables;
 import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
 import java.io.IOException;
@@ -76,7 +77,9 @@ final class SortedRowsTest {
   private List<FeedEntry> read(int bufferBytes) throws Exception {
     List<FeedEntry> entries = new ArrayList<>();
     try (KeaLeaseFile leases = KeaLeaseFile.open(file, bufferBytes)) {
-      for (FeedEntry entry = leases.next(); entry != null; entry = leases.next()) {
+      for (FeedEntry entry = leases.next(RelayVariables.NONE);
+          entry != null;
+          entry = leases.next(RelayVariables.NONE)) {
         entries.add(entry);
       }
       assertThat(leases.bytesRead()).isEqualTo(Files.size(file));
@@ -215,7 +218,8 @@ final class SortedRowsTest {
   @Test
   void tail_sortedRows_hasNoPositionAndIsNotDoneBeforeTheLast() throws Exception {
     FilePosition position;
-    try (KeaLeaseTail tail = KeaLeaseTail.open(write(), Duration.ZERO, System::nanoTime)) {
+    try (KeaLeaseTail tail =
+        KeaLeaseTail.open(write(), Duration.ZERO, () -> RelayVariables.NONE, System::nanoTime)) {
       String appended = KeaCsvRows.prefix(cell("address", "3fff:ffff::"), duid(0), subnet(0));
       Files.writeString(file, appended + "\n", StandardOpenOption.APPEND);
       for (int i = 0; i < rows.size(); i++) {
@@ -227,7 +231,9 @@ final class SortedRowsTest {
       position = tail.position().orElseThrow();
     }
 
-    try (KeaLeaseTail tail = KeaLeaseTail.resume(file, position, Duration.ZERO, System::nanoTime)) {
+    try (KeaLeaseTail tail =
+        KeaLeaseTail.resume(
+            file, position, Duration.ZERO, () -> RelayVariables.NONE, System::nanoTime)) {
       assertThat(Objects.requireNonNull(tail.next()).lines().first()).isEqualTo(rows.size() + 2);
       assertThat(tail.next()).isNull();
     }
@@ -236,10 +242,10 @@ final class SortedRowsTest {
   @Test
   void next_fileTruncatedMeanwhile_fails() throws Exception {
     try (KeaLeaseFile leases = KeaLeaseFile.open(write(), 1)) {
-      assertThat(leases.next()).isNotNull();
+      assertThat(leases.next(RelayVariables.NONE)).isNotNull();
       KeaCsvRows.write(file);
 
-      assertThatThrownBy(leases::next)
+      assertThatThrownBy(() -> leases.next(RelayVariables.NONE))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("changed while it was being read");
     }
@@ -259,7 +265,9 @@ final class SortedRowsTest {
 
     long nextLine = 2;
     try (KeaLeaseFile leases = KeaLeaseFile.open(write())) {
-      for (FeedEntry entry = leases.next(); entry != null; entry = leases.next()) {
+      for (FeedEntry entry = leases.next(RelayVariables.NONE);
+          entry != null;
+          entry = leases.next(RelayVariables.NONE)) {
         assertThat(((Update) entry).lines().first()).isEqualTo(nextLine++);
       }
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class RelayInfoParserTest {
   private static List<RelayHop> relays(String json) throws MalformedLeaseException {
-    return RelayInfoParser.relays(json.getBytes(StandardCharsets.UTF_8));
+    return RelayInfoParser.relays(json.getBytes(StandardCharsets.UTF_8), RelayVariables.NONE);
   }
 
   @ParameterizedTest

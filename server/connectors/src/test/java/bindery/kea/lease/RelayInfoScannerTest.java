@@ -18,6 +18,9 @@ final class RelayInfoScannerTest {
   static Stream<String> keaContexts() {
     return Stream.of(
         KeaCsvRows.CONTEXT,
+        KeaCsvRows.CONTEXT.replace(
+            "\"relay-info",
+            "\"binding-variables\": { \"v0\": \"::1/fe80::2/0A/\"&#x2c \"v1\": \"///\" }&#x2c \"relay-info"),
         "{ \"ISC\": { \"relays\": [ { \"hop\": 1&#x2c \"link\": \"::\"&#x2c \"options\": \"0x00aB\""
             + "&#x2c \"peer\": \"2001:db8::2\" }&#x2c { \"hop\": 0&#x2c \"link\": \"2001:db8:a::1\""
             + "&#x2c \"peer\": \"fe80::1\" } ] } }");
@@ -25,11 +28,11 @@ final class RelayInfoScannerTest {
 
   private static @Nullable List<RelayHop> scan(String cell) {
     byte[] row = ("x," + cell).getBytes(StandardCharsets.ISO_8859_1);
-    return RelayInfoScanner.relays(row, 2, row.length);
+    return RelayInfoScanner.relays(row, 2, row.length, RelayVariablesTest.VARIABLES);
   }
 
   private static List<RelayHop> parse(String cell) throws MalformedLeaseException {
-    return RelayInfoParser.relays(KeaCsvEscapes.unescape(cell));
+    return RelayInfoParser.relays(KeaCsvEscapes.unescape(cell), RelayVariablesTest.VARIABLES);
   }
 
   @ParameterizedTest

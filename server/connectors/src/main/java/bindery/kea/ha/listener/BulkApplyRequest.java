@@ -3,6 +3,7 @@ package bindery.kea.ha.listener;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.LeaseJsonParser;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.v1.Exchange;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
@@ -42,7 +43,8 @@ record BulkApplyRequest(
    */
   record InvalidLease(boolean isDeleted, String type, String address, String reason) {}
 
-  static BulkApplyRequest parse(JsonNode arguments) throws MalformedLeaseException {
+  static BulkApplyRequest parse(JsonNode arguments, RelayVariables variables)
+      throws MalformedLeaseException {
     List<Exchange> exchanges = new ArrayList<>();
     List<InvalidLease> invalidLeases = new ArrayList<>();
     int count = 0;
@@ -55,7 +57,7 @@ record BulkApplyRequest(
       for (JsonNode lease : list) {
         count++;
         try {
-          KeaLease parsed = LeaseJsonParser.parse(lease);
+          KeaLease parsed = LeaseJsonParser.parse(lease, variables);
           if (isDeleted) {
             addOrMerge(exchanges, parsed.toRemoval());
           } else {

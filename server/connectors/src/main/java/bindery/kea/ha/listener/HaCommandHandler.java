@@ -12,6 +12,7 @@ import bindery.kea.ha.state.HaContext;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.model.Ipv6Address;
 import bindery.model.LineLimit;
 import bindery.v1.Exchange;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,6 +70,7 @@ public final class HaCommandHandler {
   private final UnreportedLeaseDetector unreported;
   private final GapTracker gaps;
   private final HaMetrics metrics;
+  private final Supplier<RelayVariables> relayVariables;
   private final String peerName;
   private final InstantSource clock;
   private final LineLimit refusalLogLimit =
@@ -86,6 +89,7 @@ public final class HaCommandHandler {
     this.peerName = peerName;
     commitWait = context.commitWait();
     arrivalDelay = context.arrivalDelay();
+    relayVariables = context.relayVariables();
     gaps = context.gaps();
     metrics = context.metrics();
     clock = context.scheduler();
@@ -116,7 +120,7 @@ public final class HaCommandHandler {
   private CompletableFuture<String> bulkApply(JsonNode arguments) {
     BulkApplyRequest update;
     try {
-      update = BulkApplyRequest.parse(arguments);
+      update = BulkApplyRequest.parse(arguments, relayVariables.get());
     } catch (MalformedLeaseException e) {
       gaps.open("cannot parse a request from Kea: " + e.getMessage());
       LOG.warn(

@@ -191,7 +191,12 @@ public final class KeaReconciler {
       put(generation, ClusterFeed.BEGIN_SYNC, failures);
       // A grant that the other feeder commits before the resync begins must be in the pages.
       feed.awaitSyncItems(generation);
-      LeaseScan scan = new LeaseScan(pollResult.toRead(), pageLeases, failures::addMalformed);
+      LeaseScan scan =
+          new LeaseScan(
+              pollResult.toRead(),
+              pageLeases,
+              context.relayVariables().get(),
+              failures::addMalformed);
       Map<KeaServer, Long> activeLeases = feedAll(scan, pollResult, generation, failures);
       for (KeaServer kea : pollResult.toRead()) {
         IOException failure = scan.failures().get(kea);

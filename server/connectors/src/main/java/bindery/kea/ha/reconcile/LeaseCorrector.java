@@ -130,7 +130,8 @@ public final class LeaseCorrector {
     int resolved = due.size();
     try {
       long generation = feed.awaitStream();
-      LeaseLookup found = new LeaseLookup(poll.toRead(), keys, pageLeases);
+      LeaseLookup found =
+          new LeaseLookup(poll.toRead(), keys, pageLeases, context.relayVariables().get());
       long now = context.scheduler().nanoTime();
       pausedUntilNanos =
           now + (found.hasScanned() ? HaMaintenanceLoop.PAUSE_FACTOR * (now - startNanos) : 0);

@@ -3,6 +3,7 @@ package bindery.kea.ha.server;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.LeaseJsonParser;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -26,12 +27,15 @@ public final class LeaseLookup {
   private final Map<String, MalformedLeaseException> malformed = new HashMap<>();
   private final List<KeaServer> servers;
   private final Map<KeaServer, Long> uptimeSeconds = new HashMap<>();
+  private final RelayVariables variables;
   private boolean hasScanned;
 
   /** Blocks until all are read, or the first call fails. */
-  public LeaseLookup(List<KeaServer> servers, Set<LeaseKey> keys, int pageLeases)
+  public LeaseLookup(
+      List<KeaServer> servers, Set<LeaseKey> keys, int pageLeases, RelayVariables variables)
       throws IOException, InterruptedException {
     this.servers = servers;
+    this.variables = variables;
     keys.forEach(key -> found.put(key.prefix().address(), new LinkedHashMap<>()));
     for (KeaServer kea : servers) {
       try {
@@ -46,7 +50,7 @@ public final class LeaseLookup {
 
   private void parse(KeaServer kea, LeaseKey key, JsonNode json) {
     try {
-      keep(kea, LeaseJsonParser.parse(json));
+      keep(kea, LeaseJsonParser.parse(json, variables));
     } catch (MalformedLeaseException e) {
       malformed.put(key.prefix().address().toString(), e);
     }
@@ -60,6 +64,7 @@ public final class LeaseLookup {
         new LeaseScan(
             List.of(kea),
             pageLeases,
+            variables,
             (address, cause) -> {
               if (wanted.contains(address)) {
                 malformed.put(address, cause);

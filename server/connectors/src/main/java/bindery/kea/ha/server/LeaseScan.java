@@ -3,6 +3,7 @@ package bindery.kea.ha.server;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.LeaseJsonParser;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.kea.lease.RelayVariables;
 import bindery.model.Ipv6Address;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public final class LeaseScan {
 
   private final List<Cursor> cursors;
   private final int pageLeases;
+  private final RelayVariables variables;
   private final BiConsumer<String, MalformedLeaseException> onMalformed;
   private final Map<KeaServer, IOException> failures = new LinkedHashMap<>();
 
@@ -47,9 +49,11 @@ public final class LeaseScan {
   public LeaseScan(
       List<KeaServer> servers,
       int pageLeases,
+      RelayVariables variables,
       BiConsumer<String, MalformedLeaseException> onMalformed) {
     cursors = servers.stream().map(Cursor::new).toList();
     this.pageLeases = pageLeases;
+    this.variables = variables;
     this.onMalformed = onMalformed;
   }
 
@@ -101,7 +105,7 @@ public final class LeaseScan {
     List<JsonNode> leases = cursor.server.fetchPage(from, pageLeases);
     for (JsonNode lease : leases) {
       try {
-        cursor.page.add(LeaseJsonParser.parse(lease));
+        cursor.page.add(LeaseJsonParser.parse(lease, variables));
       } catch (MalformedLeaseException e) {
         onMalformed.accept(lease.path("ip-address").asText("a lease without ip-address"), e);
       }

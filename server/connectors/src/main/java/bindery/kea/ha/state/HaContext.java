@@ -2,10 +2,12 @@ package bindery.kea.ha.state;
 
 import bindery.feeder.ArrivalDelay;
 import bindery.kea.ha.options.HaOptions;
+import bindery.kea.lease.RelayVariables;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Holds the thread-safe state that all parts of one HA connector share. */
 public record HaContext(
@@ -14,10 +16,15 @@ public record HaContext(
     GapTracker gaps,
     KeaClock keaClock,
     ArrivalDelay arrivalDelay,
-    CommitWaitPolicy commitWait) {
+    CommitWaitPolicy commitWait,
+    Supplier<RelayVariables> relayVariables) {
 
   /** Creates the state, and loads the gap of an earlier run. The caller closes {@link #gaps}. */
-  public static HaContext open(HaOptions options, PrometheusRegistry registry, Scheduler scheduler)
+  public static HaContext open(
+      HaOptions options,
+      PrometheusRegistry registry,
+      Scheduler scheduler,
+      Supplier<RelayVariables> relayVariables)
       throws IOException {
     // Versions up to 0.4.0 kept these. After a rollback, outdated files would mislead them.
     Files.createDirectories(options.stateDirectory());
@@ -32,6 +39,7 @@ public record HaContext(
         new GapTracker(options.stateDirectory(), metrics, scheduler),
         keaClock,
         new ArrivalDelay(keaClock, scheduler::nanoTime),
-        new CommitWaitPolicy(options.commitWait()));
+        new CommitWaitPolicy(options.commitWait()),
+        relayVariables);
   }
 }

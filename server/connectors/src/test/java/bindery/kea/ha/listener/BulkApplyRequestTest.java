@@ -2,6 +2,7 @@ package bindery.kea.ha.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.lease.RelayVariables;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseKind;
@@ -17,7 +18,8 @@ class BulkApplyRequestTest {
     try (InputStream in =
         BulkApplyRequestTest.class.getResourceAsStream("/kea/" + name + ".json")) {
       return BulkApplyRequest.parse(
-          JsonMapper.builder().build().readTree(Objects.requireNonNull(in)).path("arguments"));
+          JsonMapper.builder().build().readTree(Objects.requireNonNull(in)).path("arguments"),
+          RelayVariables.NONE);
     }
   }
 

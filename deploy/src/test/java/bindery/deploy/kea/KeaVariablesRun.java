@@ -1,0 +1,223 @@
+package bindery.deploy.kea;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.apiclient.LookupClient;
+import bindery.apiclient.ServerList;
+import bindery.deploy.DocCommands;
+import bindery.deploy.PackagedProgram;
+import bindery.deploy.SocketRequestor;
+import bindery.deploy.fault.SystemCommands;
+import bindery.model.HostPort;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeaseHistoryResponse;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Moves clients between every two kinds of access by Request, with the binding variables of
+ * docs/kea.md. Both feeders must then supply exactly the relay data that the relays sent.
+ *
+ * <p>Arguments: {@code DIRECTORY DOCUMENT}.
+ */
+final class KeaVariablesRun {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final HexFormat HEX = HexFormat.of();
+  private static final int CSV_PORT = 15_470;
+  private static final int HA_PORT = 15_480;
+  private static final int CLIENTS = Access.values().length * Access.values().length;
+  private static final String CONFIG =
+      """
+      { "Dhcp6": {
+        "interfaces-config": { "interfaces": [ "lo/%s" ] },
+        "server-id": { "type": "EN", "enterprise-id": 32473, "identifier": "0A0B0C", "persist": false },
+        "control-socket": { "socket-type": "unix", "socket-name": "control" },
+        "lease-database": { "type": "memfile" },
+        "store-extended-info": true,
+        "cache-max-age": 0,
+        "hooks-libraries": [ %s %s ],
+        "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64",
+          "pd-pools": [ { "prefix": "3fff:1::", "prefix-len": 40, "delegated-len": 56 } ] } ],
+        "loggers": [ { "name": "kea-dhcp6", "severity": "WARN", "output-options": [ { "output": "stdout" } ] } ]
+      } }
+      """;
+
+  private enum Access {
+    ONE_RELAY,
+    TWO_RELAYS,
+    LDRA
+  }
+
+  private final List<FedNode> nodes;
+  private final Map<String, String> sentRelayData = new TreeMap<>();
+
+  private KeaVariablesRun(List<FedNode> nodes) {
+    this.nodes = nodes;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    Path home = directory.resolve("kea");
+    Path file = home.resolve("etc/kea-dhcp6.conf");
+    String config = "--kea-config=" + file;
+    String socket = "--control-socket=" + home.resolve("run/control");
+    String leases = home.resolve("var-lib/kea-leases6.csv").toString();
+    String hook =
+        DocCommands.jsonBlocks(Path.of(arguments[1])).stream()
+            .filter(block -> block.contains("binding-variables"))
+            .findFirst()
+            .orElseThrow();
+    for (String address : List.of(KeaTestbed.KEA_ADDRESS, DhcpLoadGenerator.relayAddress(0))) {
+      SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
+    }
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    try (KeaProcess kea = KeaProcess.onHost(0, KeaVersion.SID, config(hook), home, Map.of())) {
+      kea.start();
+      try (FedNode csv =
+              new FedNode(
+                  program,
+                  directory,
+                  CSV_PORT,
+                  List.of("kea-csv", leases, "--follow", socket, config));
+          FedNode ha =
+              new FedNode(
+                  program,
+                  directory,
+                  HA_PORT,
+                  List.of("kea-ha", "--kea=http://127.0.0.1:8005/", socket, config))) {
+        await().atMost(TIMEOUT).until(() -> csv.resyncs() > 0 && ha.resyncs() > 0);
+        KeaVariablesRun run = new KeaVariablesRun(List.of(csv, ha));
+        run.moveByRequest();
+
+        Files.writeString(file, config("{ \"library\": \"libdhcp_lease_cmds.so\" }"));
+        SubscriberPopulation.require(kea.command("config-reload"));
+        run.moveByRenewal();
+      }
+    }
+  }
+
+  private static String config(String leaseCommandsHook) throws IOException {
+    return CONFIG.formatted(
+        KeaTestbed.KEA_ADDRESS,
+        leaseCommandsHook,
+        SubscriberNetwork.HA_HOOK.formatted(KeaVersion.SID.hooksDirectory()));
+  }
+
+  private void moveByRequest() throws Exception {
+    Access[] kinds = Access.values();
+    for (int client = 0; client < CLIENTS; client++) {
+      send(RawDhcpMessage.REQUEST, client, kinds[client / kinds.length], 1);
+    }
+    await().atMost(TIMEOUT).untilAsserted(this::assertAnswers);
+    KeaTruthRun.awaitNextSecond();
+    for (int client = 0; client < CLIENTS; client++) {
+      send(RawDhcpMessage.REQUEST, client, kinds[client % kinds.length], 2);
+    }
+    await().atMost(TIMEOUT).untilAsserted(this::assertAnswers);
+
+    for (FedNode node : nodes) {
+      long resyncs = node.resyncs();
+      node.feeder().reload();
+      await().atMost(TIMEOUT).until(() -> node.resyncs() > resyncs);
+    }
+    for (FedNode node : nodes) {
+      try (ServerList api = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
+        LookupClient lookups = new LookupClient(api, TIMEOUT);
+        await().atMost(TIMEOUT).untilAsserted(() -> assertHistory(lookups));
+      }
+      assertThat(node.sourceWarnings()).isEmpty();
+    }
+    assertAnswers();
+  }
+
+  // The leases still have the values of the removed variables, which name the second line.
+  private void moveByRenewal() {
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(
+            () -> {
+              for (int client = 0; client < CLIENTS; client++) {
+                send(RawDhcpMessage.RENEW, client, Access.ONE_RELAY, 3);
+              }
+              assertAnswers();
+            });
+  }
+
+  private void send(int type, int client, Access access, int line) throws IOException {
+    String duid = SubscriberPopulation.duid(0, client);
+    List<SimulatedRelayHop> hops = hops(client, access, line);
+    var unused =
+        Subscriber.relayed(
+            Subscriber.header(type, duid).addOption(RawDhcpMessage.IA_PD, new byte[12]), hops);
+    // Relay data lacks the innermost Relay Message option (RFC 5007 4.1.2.4).
+    byte[] message = RawDhcpMessage.relayForward(0, hops.get(0), new byte[0]);
+    message = Arrays.copyOf(message, message.length - 4);
+    for (int count = 1; count < hops.size(); count++) {
+      message = RawDhcpMessage.relayForward(count, hops.get(count), message);
+    }
+    sentRelayData.put(
+        duid, HEX.formatHex(hops.get(hops.size() - 1).link()) + HEX.formatHex(message));
+  }
+
+  /** Returns the relays, innermost first. Each line has other addresses and IDs. */
+  private static List<SimulatedRelayHop> hops(int client, Access access, int line) {
+    byte[] none = new byte[16];
+    byte[] link = SimulatedRelayHop.parseAddress("2001:db8:1::" + line);
+    byte[] peer = SimulatedRelayHop.linkLocal(line << 8 | client);
+    byte[] ids =
+        SimulatedRelayHop.options(
+            "port-" + line, "line-" + line, HEX.parseHex("0003000102005e10000" + line));
+    byte[] port = RawDhcpMessage.option(RawDhcpMessage.INTERFACE_ID, new byte[] {(byte) line});
+    return switch (access) {
+      case ONE_RELAY -> List.of(new SimulatedRelayHop(link, peer, ids));
+      case TWO_RELAYS ->
+          List.of(
+              new SimulatedRelayHop(link, peer, ids),
+              new SimulatedRelayHop(none, link, new byte[0]));
+      case LDRA ->
+          List.of(new SimulatedRelayHop(none, peer, ids), new SimulatedRelayHop(link, peer, port));
+    };
+  }
+
+  private void assertAnswers() throws IOException {
+    byte[] query = SocketRequestor.byLink(SimulatedRelayHop.parseAddress("2001:db8:1::1"), true);
+    int millis = (int) TIMEOUT.toMillis();
+    for (int basePort : List.of(CSV_PORT, HA_PORT)) {
+      InetSocketAddress node =
+          new InetSocketAddress(InetAddress.getLoopbackAddress(), basePort + 1);
+      assertThat(SocketRequestor.send(node, query, millis, millis).clientData())
+          .as("the answer of %s", node)
+          .map(data -> Map.entry(data.client(), data.relayData()))
+          .containsExactlyInAnyOrderElementsOf(sentRelayData.entrySet());
+    }
+  }
+
+  private static void assertHistory(LookupClient lookups) throws Exception {
+    LeaseHistoryRequest.Builder request = LeaseHistoryRequest.newBuilder();
+    for (int client = 0; client < CLIENTS; client++) {
+      request.setAddress("3fff:1:0:%x00::1".formatted(client));
+      assertThat(linesOf(lookups.history(request.build())))
+          .containsExactly("32473:line-1", "32473:line-2");
+    }
+    LeaseHistoryResponse now = lookups.history(request.setAt("now").build());
+    assertThat(now.getUnknownList()).isEmpty();
+    assertThat(linesOf(now)).containsExactly("32473:line-2");
+  }
+
+  private static List<String> linesOf(LeaseHistoryResponse history) {
+    return history.getPeriodsList().stream()
+        .flatMap(period -> period.getHolder().getRemoteIdsList().stream())
+        .toList();
+  }
+}
