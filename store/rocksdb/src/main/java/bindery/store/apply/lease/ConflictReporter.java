@@ -65,7 +65,7 @@ final class ConflictReporter {
 
   private boolean isInDoubt(LeaseDecision decision) {
     return switch (decision.verdict()) {
-      case CORRECTION, NEWEST_CORRECTION -> false;
+      case CORRECTION, NEWEST_CORRECTION, SUPERSEDED -> false;
       case NEWEST, CURRENT_STATE -> mayBeOutOfOrder(decision);
       case REFUSED_CORRECTION, EARLY_EXPIRY, STALE -> true;
     };

@@ -20,6 +20,7 @@ import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import bindery.v1.RejectReason;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -184,6 +185,7 @@ public final class ExchangeApplier {
       ExchangeSizeCheck sizeCheck) {
     ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
+    Set<LeaseKey> granted = new HashSet<>();
     LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
@@ -194,7 +196,9 @@ public final class ExchangeApplier {
           stale.setNewerCltt(
               Math.max(stale.getNewerCltt(), resolver.newerCltt(decision.candidate())));
         }
-        periods.recordStale(decision, origin.source());
+        if (decision.verdict() != Verdict.SUPERSEDED) {
+          periods.recordStale(decision, origin.source());
+        }
         if (!(rules.sweepsDespiteExpiredCopy()
             && resolver.isExpiredOlderCopy(decision.candidate()))) {
           markHolder(decision, exchange.client(), origin);
@@ -202,10 +206,15 @@ public final class ExchangeApplier {
         continue;
       }
       switch (decision.update().operation()) {
-        case PUT ->
-            clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
+        case PUT -> {
+          clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
+          granted.add(decision.update().key());
+        }
         case END -> {
-          applyEnd(exchange, decision, origin, periods);
+          long supersededUntil =
+              new SiblingLeaseFinder(overlay, exchange, resolver, sizeCheck)
+                  .supersededUntil(decision);
+          applyEnd(exchange, decision, origin, periods, supersededUntil);
           addClientBinding(clientBindings, exchange, decision);
         }
         case SEEN -> {
@@ -219,7 +228,7 @@ public final class ExchangeApplier {
     }
     for (LeaseDecision decision : decisions) {
       if (decision.applies()) {
-        endReplaced(exchange, decision, origin, periods);
+        endReplaced(exchange, decision, granted, origin, periods);
       }
     }
     for (BindingRecord binding : clientBindings) {
@@ -349,12 +358,19 @@ public final class ExchangeApplier {
   }
 
   private void endReplaced(
-      DecodedExchange exchange, LeaseDecision put, ItemOrigin origin, LeasePeriodTracker periods) {
+      DecodedExchange exchange,
+      LeaseDecision put,
+      Set<LeaseKey> granted,
+      ItemOrigin origin,
+      LeasePeriodTracker periods) {
     for (LeaseCandidate.OtherLength replaced : put.otherLengths()) {
       BindingRecord holder = replaced.holder();
       LeaseKey key = replaced.lease().key();
       // The same exchange may have ended or renewed it.
-      if (replaced.lease().equals(holder.leases().get(key))) {
+      LeaseRecord stored = holder.leases().get(key);
+      if (rules.replacesUnlessGranted()
+          ? stored != null && !granted.contains(key)
+          : replaced.lease().equals(stored)) {
         periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()), put);
         overlay.remove(holder, key);
         holder.setLastChange(now);
@@ -375,7 +391,8 @@ public final class ExchangeApplier {
       DecodedExchange exchange,
       LeaseDecision decision,
       ItemOrigin origin,
-      LeasePeriodTracker periods) {
+      LeasePeriodTracker periods,
+      long supersededUntil) {
     LeaseKey key = decision.update().key();
     Duid client = exchange.client();
     FormerBinding former =
@@ -396,7 +413,8 @@ public final class ExchangeApplier {
             origin.sequence(),
             now,
             null,
-            former));
+            former,
+            supersededUntil));
   }
 
   /** Records the source as a holder of the lease, even if its update is stale. */
@@ -415,7 +433,12 @@ public final class ExchangeApplier {
       }
     }
     if (!holders.equals(decision.existing().holders())) {
-      overlay.put(decision.holder(), decision.existing().withHolders(holders), false);
+      // An earlier lease of this exchange may have restarted the period.
+      LeaseRecord stored =
+          rules.endsPeriodOnce()
+              ? decision.holder().indexedLease(decision.update().key())
+              : decision.existing();
+      overlay.put(decision.holder(), stored.withHolders(holders), false);
     }
   }
 

@@ -7,7 +7,9 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Decides whether each update of one exchange wins. {@link #verdict} has the rules in the order of
@@ -16,11 +18,16 @@ import java.util.List;
 record LeaseArbiter(
     DecodedExchange exchange, LevelRules rules, ConflictResolver order, CurrentStateRule current) {
   Verdict verdict(LeaseCandidate lease) {
+    if (isSuperseded(lease)) {
+      return Verdict.SUPERSEDED;
+    }
     if (isCorrection(lease)) {
       if (!isCorrectable(lease) || !hasExpectedVersion(lease)) {
         return Verdict.REFUSED_CORRECTION;
       }
-      return lease.isPut() && isNewest(lease) ? Verdict.NEWEST_CORRECTION : Verdict.CORRECTION;
+      return lease.isPut() && isNewest(lease) && !undoesEnd(lease)
+          ? Verdict.NEWEST_CORRECTION
+          : Verdict.CORRECTION;
     }
     if (isEarlyExpiry(lease)) {
       return Verdict.EARLY_EXPIRY;
@@ -53,6 +60,26 @@ record LeaseArbiter(
     return exchange.reportsConflicts() && rules.acceptsCorrections();
   }
 
+  /**
+   * Kea tells no partner that it has replaced a prefix, and after a restart both servers may have
+   * the old copy. So even a correction only repeats that copy. A live update is a new grant.
+   */
+  private boolean isSuperseded(LeaseCandidate lease) {
+    Tombstone tombstone = lease.tombstone();
+    return tombstone != null
+        && tombstone.isSuperseded()
+        && lease.isPut()
+        && (exchange.copy() || isCorrection(lease))
+        && Objects.equals(tombstone.client(), exchange.client())
+        && !order.isNewerThan(tombstone.cltt());
+  }
+
+  // History has recorded that end, so the lease's period cannot start at the old CLT again.
+  private boolean undoesEnd(LeaseCandidate lease) {
+    Tombstone tombstone = lease.tombstone();
+    return rules.keepsCorrectedEnds() && tombstone != null && exchange.cltt() <= tombstone.cltt();
+  }
+
   private static boolean hasExpectedVersion(LeaseCandidate lease) {
     return lease.update().expectedVersion().getAsLong()
         == LeaseVersion.of(lease.rivals(), lease.tombstone());
@@ -73,6 +100,7 @@ record LeaseArbiter(
   boolean losesToSameLease(LeaseCandidate lease) {
     return !order.beatsSameLease(lease, exchange.client())
         && !isEarlyExpiry(lease)
+        && !isSuperseded(lease)
         && !current.overrules(lease.withOtherLengths(List.of()), exchange, rules);
   }
 

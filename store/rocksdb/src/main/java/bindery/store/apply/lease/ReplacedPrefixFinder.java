@@ -37,7 +37,10 @@ final class ReplacedPrefixFinder {
         BindingRecord holder = overlay.binding(owner);
         sizeCheck.checkLoaded(holder);
         LeaseRecord lease = holder.leases().get(key);
-        if (lease != null && lease.isHeldBy(source)) {
+        // The server has lost a larger prefix that is on hold, and its client still uses the rest.
+        if (lease != null
+            && lease.isHeldBy(source)
+            && !(length < put.prefix().length() && overlay.holds().isKeptOnlyByHold(lease))) {
           found.add(new LeaseCandidate.OtherLength(holder, lease));
         }
       }

@@ -5,6 +5,7 @@ import bindery.model.LeaseKey;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -20,6 +21,24 @@ record SiblingLeaseFinder(
     ExchangeSizeCheck sizeCheck) {
   // This bounds the work for a client with thousands of lines. A resync still compares each lease.
   private static final int LINES_MAX = 16;
+
+  // The purge must also remove the tombstone of a lease that never expires.
+  private static final long SUPERSEDED_SECONDS_MAX = 365 * 86_400;
+
+  /** Returns {@link Tombstone#supersededUntil} for an end that applies. */
+  long supersededUntil(LeaseDecision end) {
+    LeaseRecord ended = end.existing();
+    if (!overlay.rules().keepsCorrectedEnds()
+        || !end.verdict().isCorrection()
+        || ended == null
+        || othersOf(end).stream().noneMatch(other -> other.cltt() > ended.cltt())) {
+      return 0;
+    }
+    long now = order.now();
+    return Math.max(
+        now,
+        Math.min(overlay.clocks().toClusterTime(ended).validEnd(), now + SUPERSEDED_SECONDS_MAX));
+  }
 
   /** Returns the siblings of a put's lease, or of the stored lease of an end, newest first. */
   List<LeaseRecord> othersOf(LeaseDecision decision) {

@@ -20,6 +20,9 @@ enum Verdict {
   /** The server reports an expiry only because its clock is ahead. */
   EARLY_EXPIRY,
 
+  /** The put is an old copy of a lease that a correction ended in favour of a newer one. */
+  SUPERSEDED,
+
   STALE;
 
   boolean applies() {
