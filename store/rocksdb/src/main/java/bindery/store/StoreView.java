@@ -214,7 +214,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   private AnswerClocks deriveAnswerClocks() {
-    return hasServerClocks()
+    return rules().followsServerClock()
         ? new AnswerClocks(sources(), reportedClocks(), readClocks().nowMillis())
         : AnswerClocks.NONE;
   }

@@ -20,12 +20,16 @@ import java.util.OptionalLong;
  * to have lost any lead, and to have missed every forward step of cluster time since the last
  * report. That offset is constant, so the leases still age.
  *
+ * <p>Whatever the clock, no grant is taken to be later than the read, so no lifetime exceeds the
+ * granted one.
+ *
  * <p>Unlike {@link SourceClocks}, this class is not part of the replicated rules. Immutable. Times
  * are seconds since 2000, unless their name says otherwise.
  */
 public final class AnswerClocks {
-  /** Every server has cluster time. */
-  public static final AnswerClocks NONE = new AnswerClocks(List.of(), SourceClocks.NONE, 0);
+  /** Leaves all times as they are stored. */
+  public static final AnswerClocks NONE =
+      new AnswerClocks(List.of(), SourceClocks.NONE, Long.MAX_VALUE);
 
   private static final long STEP_SECONDS = ClusterTime.STEP_MILLIS / 1_000;
 
@@ -35,6 +39,7 @@ public final class AnswerClocks {
   private final long slowestOffset;
   private final long commonGrantLimit;
   private final long lastStepMillis;
+  private final long now;
 
   /**
    * Describes one server's clock.
@@ -76,13 +81,14 @@ public final class AnswerClocks {
     }
 
     /** Returns what to add to the times of a grant, so that it does not lie in the future. */
-    long shift(long granted) {
-      return Math.min(granted - offset, grantLimit) - granted;
+    long shift(long granted, long now) {
+      return Math.min(granted - offset, Math.min(grantLimit, now)) - granted;
     }
   }
 
   /** Derives the clocks for a read at {@code nowMillis}, in cluster time since 1970. */
   public AnswerClocks(List<Source> sources, SourceClocks reported, long nowMillis) {
+    now = DhcpTime.ofUnixMillis(nowMillis);
     long stepped = 0;
     for (Source source : sources) {
       List<Reading> ofFeeders = new ArrayList<>();
@@ -94,10 +100,7 @@ public final class AnswerClocks {
       }
       if (ofFeeders.isEmpty()) {
         long offset = reported.leastOffset(source);
-        ofFeeders.add(
-            offset == 0
-                ? Reading.CLUSTER_TIME
-                : new Reading(offset, DhcpTime.ofUnixMillis(nowMillis), 0));
+        ofFeeders.add(offset == 0 ? Reading.CLUSTER_TIME : new Reading(offset, now, 0));
       }
       readings.put(source.getId(), Reading.slowestRunning(ofFeeders));
     }
@@ -106,8 +109,8 @@ public final class AnswerClocks {
     slowestOffset = slowest;
     hasCommonOffset = readings.values().stream().allMatch(each -> each.offset() == slowest);
     commonGrantLimit =
-        readings.values().stream().mapToLong(Reading::grantLimit).min().orElse(Long.MAX_VALUE);
-    isUncertain = commonGrantLimit != Long.MAX_VALUE;
+        readings.values().stream().mapToLong(Reading::grantLimit).reduce(now, Math::min);
+    isUncertain = readings.values().stream().anyMatch(Reading::isUncertain);
   }
 
   private static Reading read(
@@ -132,13 +135,13 @@ public final class AnswerClocks {
   /** Returns what to add to the times of a lease with these sources and this time of grant. */
   long shiftOf(List<HoldingSource> holders, long granted) {
     if (holders.size() <= 1) {
-      return holders.isEmpty() ? 0 : readingOf(holders.get(0).source()).shift(granted);
+      return holders.isEmpty() ? 0 : readingOf(holders.get(0).source()).shift(granted, now);
     }
     List<Reading> all = new ArrayList<>(holders.size());
     for (HoldingSource holder : holders) {
       all.add(readingOf(holder.source()));
     }
-    return Reading.slowestRunning(all).shift(granted);
+    return Reading.slowestRunning(all).shift(granted, now);
   }
 
   /** Returns true if the time of any server is not known. */
@@ -172,7 +175,9 @@ public final class AnswerClocks {
 
   /** Returns true if the conversion of a row depends on which sources hold its leases. */
   public boolean dependsOnSources(EncodedClientData row) {
-    return !hasCommonOffset || (isUncertain && row.cltt() - slowestOffset > commonGrantLimit);
+    return !hasCommonOffset
+        || row.cltt() - slowestOffset > commonGrantLimit
+        || row.hasGrantAfterClt();
   }
 
   /** Converts a row in place. After false, the caller must convert the decoded binding instead. */
@@ -191,9 +196,11 @@ public final class AnswerClocks {
 
   /** Converts a binding in place and returns it. It must not be stored afterwards. */
   public BindingRecord toClusterTime(BindingRecord stored) {
-    if (isUncertain || !hasCommonOffset || slowestOffset != 0) {
-      stored.shiftTimes(lease -> shiftOf(lease.holders(), lease.granted()));
-    }
+    // Below level 7, a grant in the future got its expiry in cluster time, which can be before the
+    // grant.
+    stored.shiftTimes(
+        lease ->
+            shiftOf(lease.holders(), lease.granted() < lease.validEnd() ? lease.granted() : 0));
     return stored;
   }
 }

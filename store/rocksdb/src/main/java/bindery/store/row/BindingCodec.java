@@ -262,8 +262,11 @@ public final class BindingCodec {
         var unusedHint = readHint(in);
       }
       in.skipVarints(2); // feeder, sequence
-      long shift = clocks.shiftOf(readHolders(in), granted);
-      if (i > 0 && shift != common) {
+      List<HoldingSource> holders = readHolders(in);
+      long shift = clocks.shiftOf(holders, granted);
+      // The limit on a grant's time does not apply to a lease that expires before its grant.
+      boolean mayBeExempt = granted >= row.earliestEnd() && shift != clocks.shiftOf(holders, 0);
+      if (mayBeExempt || (i > 0 && shift != common)) {
         return OptionalLong.empty();
       }
       common = shift;

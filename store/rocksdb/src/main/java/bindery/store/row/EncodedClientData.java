@@ -207,7 +207,7 @@ public final class EncodedClientData {
     return BigEndian.getLong(buffer, offset + LAST_CHANGE);
   }
 
-  private long earliestEnd() {
+  long earliestEnd() {
     return BigEndian.getLong(buffer, offset + EARLIEST_END);
   }
 
