@@ -79,6 +79,17 @@ public final class ExchangeBuilder {
     return this;
   }
 
+  public ExchangeBuilder reportConflicts() {
+    exchange.setReportConflicts(true);
+    return this;
+  }
+
+  /** Makes the first lease a correction of this version. */
+  public ExchangeBuilder expectVersion(long version) {
+    exchange.getLeasesBuilder(0).setExpectedVersion(version);
+    return this;
+  }
+
   /** Marks the reasons of the ends so far as assumed, as the Kea feeders do. */
   public ExchangeBuilder reasonAssumed() {
     exchange.getLeasesBuilderList().forEach(lease -> lease.setEndReasonAssumed(true));

@@ -1,0 +1,201 @@
+package bindery.store.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Command;
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Group;
+import bindery.log.v1.GroupResult;
+import bindery.log.v1.Item;
+import bindery.log.v1.ItemResult;
+import bindery.log.v1.Job;
+import bindery.log.v1.Lease;
+import bindery.model.LeaseKey;
+import bindery.store.StoreView;
+import bindery.store.apply.AnswerProperties.Answered;
+import bindery.store.apply.LogEntryArbitraries.FeederName;
+import bindery.store.model.LevelRules;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Tracks the leases that a store has acknowledged, and checks its answers against them. It takes
+ * from each result which updates won, so it repeats none of those rules. Times are seconds since
+ * 1970.
+ */
+final class AcceptedLeases {
+  private final Map<LeaseKey, Grant> grants = new HashMap<>();
+  private final Set<LeaseKey> everGranted = new HashSet<>();
+
+  // Positions count the applied items of all feeders.
+  private long position;
+  private final Map<FeederName, Long> openResyncs = new HashMap<>();
+  private final Map<String, Long> completedResyncs = new HashMap<>();
+
+  private final Map<String, Integer> sweptSinceResync = new HashMap<>();
+  private final Set<String> approvedSweeps = new HashSet<>();
+  private List<Job> jobsBefore = List.of();
+  private long largestLead;
+  private long now;
+
+  /** Holds the last accepted put of a lease. */
+  private static final class Grant {
+    final Exchange exchange;
+    final Lease lease;
+    final long earliestExpiry;
+
+    /** The position at which each source last reported the lease. */
+    final Map<String, Long> reports = new HashMap<>();
+
+    /** True once the lease may have expired or been replaced, even if time is then set back. */
+    boolean mayBeGone;
+
+    Grant(Exchange exchange, Lease lease, long now) {
+      this.exchange = exchange;
+      this.lease = lease;
+      earliestExpiry = Math.min(now, lease.getGranted()) + Integer.toUnsignedLong(lease.getValid());
+    }
+  }
+
+  void record(RandomLog.Entry entry, LevelRules rules) {
+    Command command = entry.sent();
+    now = entry.result().getClusterTimeMillis() / 1_000;
+    if (command.hasRemoveSource()) {
+      grants.values().forEach(grant -> grant.reports.remove(command.getRemoveSource().getSource()));
+    } else if (command.hasAcceptSweep() && !entry.result().hasRefusal()) {
+      approvedSweeps.add(command.getAcceptSweep().getSource());
+    }
+    for (int i = 0; i < command.getApply().getGroupsCount(); i++) {
+      GroupResult result = entry.result().getApply().getGroups(i);
+      if (!result.hasRefusal()) {
+        recordGroup(command.getApply().getGroups(i), result, rules);
+      }
+    }
+  }
+
+  private void recordGroup(Group group, GroupResult results, LevelRules rules) {
+    largestLead = Math.max(largestLead, group.getSourceClockMillis() / 1_000 - now);
+    FeederName feeder = new FeederName(group.getSource(), group.getFeeder());
+    Map<Integer, ItemResult> byIndex = new HashMap<>();
+    results.getItemsList().forEach(result -> byIndex.put(result.getIndex(), result));
+    for (int i = 0; i < group.getItemsCount(); i++) {
+      Item item = group.getItems(i);
+      ItemResult result = byIndex.getOrDefault(i, ItemResult.getDefaultInstance());
+      if (result.getOutcome() == ItemResult.Outcome.REJECTED
+          || result.getOutcome() == ItemResult.Outcome.SEEN_BEFORE) {
+        continue;
+      }
+      position++;
+      if (item.hasBeginSync()) {
+        openResyncs.put(feeder, position);
+      } else if (item.hasEndSync() && !item.getEndSync().getIncomplete()) {
+        completedResyncs.merge(feeder.source(), openResyncs.get(feeder), Math::max);
+        sweptSinceResync.remove(feeder.source());
+        approvedSweeps.remove(feeder.source());
+      } else if (item.hasExchange()) {
+        recordExchange(feeder.source(), item.getExchange(), result.getStaleLeasesList(), rules);
+      }
+    }
+  }
+
+  private void recordExchange(
+      String source, Exchange exchange, List<Integer> stale, LevelRules rules) {
+    for (int i = 0; i < exchange.getLeasesCount(); i++) {
+      Lease lease = exchange.getLeases(i);
+      LeaseKey key = ExchangeGenerator.keyOf(lease);
+      Grant before = grants.get(key);
+      boolean isHolder = before != null && before.exchange.getClient().equals(exchange.getClient());
+      if (lease.getOperation() == Lease.Operation.END) {
+        if (!stale.contains(i)) {
+          grants.remove(key);
+        }
+      } else if (lease.getOperation() == Lease.Operation.PUT && !stale.contains(i)) {
+        Grant grant = new Grant(exchange, lease, now);
+        if (isHolder && !before.mayBeGone) {
+          grant.reports.putAll(before.reports);
+        }
+        grant.reports.put(source, position);
+        // Leasequery omits registered addresses.
+        grant.mayBeGone =
+            lease.getRegistered()
+                && key.kind() == LeaseKey.Kind.ADDRESS
+                && rules.storesLinePerLease();
+        grants.forEach(
+            (otherKey, other) ->
+                other.mayBeGone |=
+                    exchange.getOneLeasePerAddress()
+                        && !other.exchange.equals(exchange)
+                        && otherKey.prefix().address().equals(key.prefix().address()));
+        grants.put(key, grant);
+        everGranted.add(key);
+      } else if (isHolder
+          && !(exchange.getCopy() && new Grant(exchange, lease, now).earliestExpiry <= now)) {
+        before.reports.put(source, position);
+      }
+    }
+  }
+
+  /** Checks that the answers have exactly the accepted leases that nothing has ended. */
+  void checkAnswered(Map<LeaseKey, Answered> answers, Command command, StoreView view) {
+    answers.forEach(
+        (key, answered) -> {
+          assertThat(grants).as("the accepted leases that have not ended").containsKey(key);
+          assertThat(answered.binding().client().octets().toArray())
+              .as("the holder of %s", key)
+              .isEqualTo(grants.get(key).exchange.getClient().toByteArray());
+        });
+    grants.forEach(
+        (key, grant) -> {
+          grant.mayBeGone |= grant.earliestExpiry <= now + largestLead;
+          if (!grant.mayBeGone && !answers.containsKey(key)) {
+            checkRemoval(key, grant, command);
+            grant.mayBeGone = true;
+          }
+        });
+    jobsBefore = view.jobs();
+  }
+
+  private void checkRemoval(LeaseKey key, Grant grant, Command command) {
+    grant.reports.forEach(
+        (source, reported) ->
+            assertThat(completedResyncs.getOrDefault(source, 0L))
+                .as("%s is missing; the start of a resync of %s that omitted it", key, source)
+                .isGreaterThan(reported));
+    if (command.hasAcceptSweep() || command.hasRemoveSource() || isInsideAnotherGrant(key)) {
+      return;
+    }
+    Job job =
+        jobsBefore.stream()
+            .filter(each -> each.getId() == command.getStep().getJob() && !each.hasRehome())
+            .findAny()
+            .orElseThrow(() -> new AssertionError(key + " is missing without a sweep"));
+    String source = job.getSweep().getSource();
+    if (job.hasSweep() && !approvedSweeps.contains(source)) {
+      assertThat(sweptSinceResync.merge(source, 1, Integer::sum))
+          .as("the live leases that one sweep of %s has ended", source)
+          .isLessThanOrEqualTo(RandomLog.JOB_LIMITS.sweepAllowance());
+    }
+  }
+
+  // A held sweep does not keep such a prefix.
+  private boolean isInsideAnotherGrant(LeaseKey key) {
+    return everGranted.stream()
+        .anyMatch(
+            other ->
+                other.prefix().length() < key.prefix().length()
+                    && other.prefix().contains(key.prefix().address()));
+  }
+
+  void checkLifetimes(LeaseKey key, Answered answered) {
+    Lease granted = grants.get(key).lease;
+    assertThat(answered.valid())
+        .as("the valid lifetime of %s", key)
+        .isBetween(1L, Integer.toUnsignedLong(granted.getValid()));
+    assertThat(answered.preferred())
+        .as("the preferred lifetime of %s", key)
+        .isLessThanOrEqualTo(Integer.toUnsignedLong(granted.getPreferred()));
+  }
+}

@@ -1,0 +1,114 @@
+package bindery.store.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.model.Bytes;
+import bindery.model.LeaseKey;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import bindery.store.model.LevelRules;
+import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.LeaseRecord;
+import bindery.store.tool.StoreVerifier;
+import com.google.protobuf.TextFormat;
+import java.nio.file.Path;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Checks after each entry of a {@link RandomLog} what must hold whichever updates win.
+ *
+ * <p>{@code -Drandom.logs} sets the number of logs, and {@code -Dproperty.seed} the first seed. A
+ * failure prints its log.
+ */
+final class ApplyPropertiesTest {
+  static LongStream seeds() {
+    long first = Long.getLong("property.seed", 1);
+    return LongStream.range(first, first + Integer.getInteger("random.logs", 200));
+  }
+
+  @ParameterizedTest(name = "seed {0}")
+  @MethodSource("seeds")
+  void randomLog_keepsEveryProperty(long seed, @TempDir Path directory) {
+    RandomLog log = new RandomLog(seed);
+    AcceptedLeases accepted = new AcceptedLeases();
+    Bytes hash = Bytes.EMPTY;
+    Path checkpoint = directory.resolve("checkpoint");
+    try {
+      try (BindingStore store = log.open(directory.resolve("store"))) {
+        for (int index = 0; index < RandomLog.LENGTH; index++) {
+          RandomLog.Entry entry = log.applyNext(store);
+          try (StoreView view = store.view()) {
+            StoreVerifier.Report report = StoreVerifier.verify(view);
+            assertThat(report.errors()).as("the verifier's findings").isEmpty();
+            hash = report.contentHash();
+            checkReads(entry, view, accepted, LevelRules.of(log.firstLevel()));
+          }
+          if (index == Math.floorMod(seed, RandomLog.LENGTH)) {
+            store.checkpoint(checkpoint);
+          }
+        }
+      }
+      checkReplay(log, checkpoint, hash);
+    } catch (AssertionError | RuntimeException e) {
+      for (RandomLog.Entry entry : log.entries()) {
+        System.out.println(
+            TextFormat.shortDebugString(entry.sent())
+                + "\n  => "
+                + TextFormat.shortDebugString(entry.result()));
+      }
+      throw new AssertionError(
+          "from level %d, entry %d: %s%nRepeat with -Dproperty.seed=%d -Drandom.logs=1"
+              .formatted(log.firstLevel(), log.entries().size() - 1, e, seed),
+          e);
+    }
+  }
+
+  /** Checks the answers and the history. Rows that older rules wrote stay after an upgrade. */
+  private static void checkReads(
+      RandomLog.Entry entry, StoreView view, AcceptedLeases accepted, LevelRules oldestRules) {
+    AnswerProperties answers = new AnswerProperties(view);
+    answers.checkQueriesAgree();
+    accepted.record(entry, view.rules());
+    accepted.checkAnswered(answers.leases(), entry.command(), view);
+    answers
+        .leases()
+        .forEach(
+            (lease, answered) -> {
+              if (oldestRules.flagsGrantsAfterClt()
+                  || !mayExceedLifetime(lease, answered.binding(), view)) {
+                accepted.checkLifetimes(lease, answered);
+              }
+            });
+    HistoryProperties.check(view, oldestRules);
+  }
+
+  /** Returns true for a grant in the future that the rows of levels 6 to 8 hide from answers. */
+  private static boolean mayExceedLifetime(LeaseKey key, BindingKey holder, StoreView view) {
+    BindingRecord binding = ApplyFixture.binding(view, holder).orElseThrow();
+    LeaseRecord lease = binding.indexedLease(key);
+    if (!view.rules().followsServerClock()) {
+      return view.rules().repairsItself() && lease.granted() > view.clusterTime().second();
+    }
+    return lease.granted() > binding.cltt() || lease.granted() >= lease.validEnd();
+  }
+
+  private static void checkReplay(RandomLog log, Path checkpoint, Bytes hash) {
+    try (BindingStore store = log.open(checkpoint)) {
+      for (int index = (int) store.applied().index() + 1; index < RandomLog.LENGTH; index++) {
+        RandomLog.Entry entry = log.entries().get(index);
+        assertThat(store.apply(1, index, entry.command()))
+            .as("the replayed result")
+            .isEqualTo(entry.result());
+      }
+      try (StoreView view = store.view()) {
+        assertThat(StoreVerifier.verify(view).contentHash())
+            .as("the hash after the replay")
+            .isEqualTo(hash);
+      }
+    }
+  }
+}
