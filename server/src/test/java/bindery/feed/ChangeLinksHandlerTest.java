@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.feed.link.ChangeLinksHandler;
@@ -108,9 +109,9 @@ final class ChangeLinksHandlerTest {
 
   @Test
   void ownLinks_shareEntriesFromLevel8() throws Exception {
-    store.apply(ApplyFixture.level(7));
+    store.replayAt(7);
     assertThat(call(puts(1, 2))).isEqualTo(Status.Code.UNIMPLEMENTED);
-    store.apply(ApplyFixture.level(8));
+    store.apply(ApplyFixture.level(LEVEL_SUPPORTED));
     long before = store.index();
 
     assertThat(call(puts(IntStream.rangeClosed(1, 6_000).toArray()))).isEqualTo(Status.Code.OK);
@@ -121,7 +122,6 @@ final class ChangeLinksHandlerTest {
 
   @Test
   void overlapOrDeletion_changesNothing() throws Exception {
-    store.apply(ApplyFixture.level(8));
     ChangeLinksRequest.Builder deletion = puts(1);
     deletion.addChangesBuilder().getDeleteBuilder().setName("foreign");
 
@@ -132,7 +132,6 @@ final class ChangeLinksHandlerTest {
 
   @Test
   void linkChangedAfterThePermissionCheck_abortsTheBatch() throws Exception {
-    store.apply(ApplyFixture.level(8));
     beforeEntry = () -> store.addLink("late", "2001:db8:1::/48");
 
     assertThat(call(puts(1, 2))).isEqualTo(Status.Code.ABORTED);

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -46,7 +47,7 @@ final class UnchangedFilterTest {
 
     Session(Path directory, int level, int capacity) {
       store = new ApplyFixture(directory);
-      var unused = store.apply(ApplyFixture.level(level));
+      store.replayAt(level);
       assertThat(store.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
       feed = store.feed("kea", "a");
       filter = new UnchangedFilter(store::view, "kea", "a", feed.session(), capacity);
@@ -94,7 +95,7 @@ final class UnchangedFilterTest {
 
   UnchangedFilterTest(@TempDir Path directory) {
     this.directory = directory;
-    session = new Session(directory.resolve("filtered"), LevelRules.LEVEL_OF_MARKS);
+    session = new Session(directory.resolve("filtered"), LEVEL_SUPPORTED);
   }
 
   @AfterEach
@@ -172,7 +173,7 @@ final class UnchangedFilterTest {
 
   @Test
   void tooManyItemsInFlight_suspendTheFilter() {
-    try (Session small = new Session(directory.resolve("small"), LevelRules.LEVEL_OF_MARKS, 1)) {
+    try (Session small = new Session(directory.resolve("small"), LEVEL_SUPPORTED, 1)) {
       importAll(small);
 
       assertThat(small.send(List.of(BEGIN_SYNC, of(5, 10).end(lease(5)).item()))).isEqualTo(1);
@@ -253,7 +254,7 @@ final class UnchangedFilterTest {
     List<Item> journal = new ArrayList<>();
     long exchanges = 0;
     long logged = 0;
-    try (Session plain = new Session(directory.resolve("plain"), LevelRules.LEVEL_OF_MARKS)) {
+    try (Session plain = new Session(directory.resolve("plain"), LEVEL_SUPPORTED)) {
       for (int round = 0; round < 12; round++) {
         for (int i = 0; i < 25; i++) {
           journal.add(randomExchange(random, round / 2));

@@ -82,7 +82,6 @@ final class DelegationSyncTest {
   void changes_areDeliveredLive_alsoAfterFailover(@TempDir Path directory) throws IOException {
     try (QueryStoreFixture store =
             QueryStoreFixture.open(directory)
-                .level(3)
                 .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
                 .feed(exchange(1, "a").addLeases(delegated("3fff:0:100::/56", 3_600, 7_200)));
         ActiveServersFixture servers = new ActiveServersFixture(store, 2);
@@ -107,7 +106,6 @@ final class DelegationSyncTest {
     host = RouteSamples.host(PORT);
     try (QueryStoreFixture store =
             QueryStoreFixture.open(directory)
-                .level(3)
                 .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
                 .feed(exchange(1, "a").addLeases(delegated("3fff:0:100::/56", 3_600, 7_200)));
         ActiveServersFixture servers = new ActiveServersFixture(store, 1);
@@ -126,7 +124,6 @@ final class DelegationSyncTest {
     host = RouteSamples.host(PORT);
     try (QueryStoreFixture store =
             QueryStoreFixture.open(directory)
-                .level(3)
                 .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/48"))
                 .link("b", List.of("2001:db8:b::/64"), List.of("3fff:0:1::/48"))
                 .feed(exchange(1, "a").addLeases(delegated("3fff::/56", 3_600, 7_200)))
@@ -152,7 +149,6 @@ final class DelegationSyncTest {
   /** Returns a store with the link of eth1 and one client. It does not know the uplink eth0. */
   private static QueryStoreFixture oneLink(Path directory) {
     return QueryStoreFixture.open(directory)
-        .level(3)
         .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/48"))
         .feed(exchange(1, "a").addLeases(delegated("3fff::/56", 3_600, 7_200)));
   }

@@ -1,5 +1,7 @@
 package bindery.feed;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
+
 import bindery.feed.item.ItemMapper;
 import bindery.feed.item.ItemMapper.MappedItem;
 import bindery.log.v1.Apply;
@@ -69,7 +71,7 @@ final class LargestEntriesProcess {
   }
 
   private void openSession() {
-    apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(2)));
+    apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(LEVEL_SUPPORTED)));
     OpenSession.Builder open = OpenSession.newBuilder().setSource("kea").setFeeder("a").setEpoch(1);
     session = apply(Command.newBuilder().setOpenSession(open)).getOpen().getSession();
   }

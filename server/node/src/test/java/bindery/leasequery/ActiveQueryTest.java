@@ -13,6 +13,7 @@ import static bindery.query.QueryStoreFixture.client;
 import static bindery.query.QueryStoreFixture.delegated;
 import static bindery.query.QueryStoreFixture.exchange;
 import static bindery.query.QueryStoreFixture.hex;
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -63,7 +64,7 @@ final class ActiveQueryTest {
   @BeforeEach
   void start(@TempDir Path directory) {
     store =
-        QueryStoreFixture.open(directory, 4)
+        QueryStoreFixture.open(directory)
             .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
             .link("b", List.of("2001:db8:b::/64"), List.of())
             .feed(relayedExchange(1, RELAY).addLeases(address("2001:db8:a::1", 3_600, 7_200)));
@@ -325,7 +326,7 @@ final class ActiveQueryTest {
 
   // Before level 4 a node knows only what it applied since its start.
   @ParameterizedTest(name = "level {0}")
-  @CsvSource({"1, 12", "3, 12", "4, 0"})
+  @CsvSource({"1, 12", "3, 12", "4, 0", LEVEL_SUPPORTED + ", 0"})
   void startTime_beforeARestart_isMissingBelowLevelFour(
       int level, int status, @TempDir Path directory) throws IOException {
     fixture.start();
@@ -397,7 +398,7 @@ final class ActiveQueryTest {
 
   // Each client has several leases, so they exceed what may be pending for one requestor.
   @ParameterizedTest(name = "level {0}")
-  @CsvSource({"3", "4"})
+  @CsvSource({"3", "4", "" + LEVEL_SUPPORTED})
   void requestor_thatPausesWhileItsClientsLeave_getsEveryLease(int level, @TempDir Path directory)
       throws IOException {
     fixture.start();

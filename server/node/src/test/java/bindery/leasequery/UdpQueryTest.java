@@ -20,7 +20,6 @@ import bindery.leasequery.udp.UdpQuery;
 import bindery.log.v1.Exchange;
 import bindery.model.Bytes;
 import bindery.query.QueryStoreFixture;
-import bindery.store.model.LevelRules;
 import bindery.wire.RelayPath;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -139,7 +138,6 @@ final class UdpQueryTest {
 
   @Test
   void byClient_onTwoLinesOfALink_hasAllLeasesInOneMessage() throws IOException {
-    store.level(LevelRules.LEVEL_OF_LINES);
     for (int line = 1; line <= 2; line++) {
       store.feed(
           exchange(77, "a")

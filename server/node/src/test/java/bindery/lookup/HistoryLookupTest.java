@@ -48,7 +48,7 @@ final class HistoryLookupTest {
   static void feed(@TempDir Path directory) {
     fixture =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 6)
+            QueryStoreFixture.open(directory)
                 .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")));
     fixture.store.feed(grant("00020000abcd09", "2001:db8:a::9")).heartbeat();
     fixture
@@ -89,8 +89,7 @@ final class HistoryLookupTest {
   void disconnectedSource_isUnknownSinceItsLastHeartbeat_andSearchesWarn(@TempDir Path directory) {
     try (LookupFixture own =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 6)
-                .link("a", List.of("2001:db8:a::/64"), List.of()))) {
+            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of()))) {
       own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat();
       own.store.at(START + 10).heartbeat();
       own.store.at(START + 40).link("b", List.of("2001:db8:b::/64"), List.of());
@@ -251,7 +250,7 @@ final class HistoryLookupTest {
   void history_ofAnUnconfirmedTime_waitsForTheFeeder(@TempDir Path directory) throws Exception {
     try (LookupFixture own =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 6).link("a", List.of("2001:db8:a::/64"), List.of()),
+            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of()),
             Duration.ofMinutes(2))) {
       own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat().at(START + 10).tick();
       AtomicInteger reads = new AtomicInteger();

@@ -14,7 +14,6 @@ import bindery.log.v1.Item;
 import bindery.lookup.LookupFixture.Hop;
 import bindery.query.ClockedServer;
 import bindery.query.QueryStoreFixture;
-import bindery.store.BindingStore;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
@@ -123,7 +122,6 @@ final class LeaseLookupTest {
   @Test
   void find_afterAnOutage_warnsUntilTheServerReportsItsClock() {
     try (LookupFixture fixture = LookupFixture.open(directory)) {
-      fixture.store.level(BindingStore.LEVEL_SUPPORTED).finishJobs();
       ClockedServer kea = new ClockedServer(fixture.store, "f", QueryStoreFixture.NOW);
       Supplier<List<String>> warnings =
           () -> fixture.find(value(kea.address(1))).getSummary().getWarningsList();

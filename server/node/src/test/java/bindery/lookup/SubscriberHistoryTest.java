@@ -39,7 +39,7 @@ final class SubscriberHistoryTest {
   static void feed(@TempDir Path directory) {
     fixture =
         new LookupFixture(
-            QueryStoreFixture.open(directory, 7).link("a", List.of("2001:db8:a::/64"), List.of()));
+            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of()));
     fixture.store.feed(grant("00020000abcd09", "2001:db8:a::9")).heartbeat();
     Exchange.Builder alice =
         relayed(

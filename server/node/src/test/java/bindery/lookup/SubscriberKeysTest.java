@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.log.v1.Exchange;
 import bindery.model.OptionCode;
 import bindery.query.QueryStoreFixture;
-import bindery.store.model.LevelRules;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
@@ -37,7 +36,7 @@ final class SubscriberKeysTest {
   @Test
   void modem_isFoundAndShownAndItsChangeIsAMove(@TempDir Path directory) {
     try (LookupFixture fixture = LookupFixture.open(directory)) {
-      fixture.store.level(LevelRules.LEVEL_OF_LINES).feed(behindModem("c1"));
+      fixture.store.feed(behindModem("c1"));
       assertThat(fixture.leases(FindLeasesRequest.newBuilder().setValue("0200.5e00.53c1")))
           .containsExactly(PREFIX);
 

@@ -32,7 +32,7 @@ abstract class ClockTestBase {
   long nodeClock = QueryStoreFixture.NOW + 3L * YEAR;
 
   ClockTestBase(Path directory, int level) {
-    store = QueryStoreFixture.withoutIdentity(directory).at(nodeClock).bootstrap().level(level);
+    store = QueryStoreFixture.withoutIdentity(directory).at(nodeClock).bootstrap(level);
     node = RequestorMirror.Node.on(store);
   }
 

@@ -40,6 +40,7 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Populates a real binding store for query tests by applying log entries directly, without Raft.
+ * The store has the newest level, unless the test names another.
  */
 public final class QueryStoreFixture implements AutoCloseable {
   /** The cluster's DUID, the same as in the wire test vectors. */
@@ -64,14 +65,18 @@ public final class QueryStoreFixture implements AutoCloseable {
     return withoutIdentity(directory).bootstrap();
   }
 
-  /** Gives the store a cluster identity. */
+  /** Gives the store a cluster identity and the newest level. */
   public QueryStoreFixture bootstrap() {
+    return bootstrap(BindingStore.LEVEL_SUPPORTED);
+  }
+
+  QueryStoreFixture bootstrap(int level) {
     var unused =
         apply(
             Command.newBuilder()
                 .setSetCluster(
                     SetCluster.newBuilder()
-                        .setLevel(1)
+                        .setLevel(level)
                         .setIdentity(
                             Identity.newBuilder()
                                 .setCluster("test")
@@ -100,7 +105,7 @@ public final class QueryStoreFixture implements AutoCloseable {
 
   /** Opens a store with one feeder session at that cluster level. */
   public static QueryStoreFixture open(Path directory, int level) {
-    return neverFed(directory).level(level).openSession();
+    return withoutIdentity(directory).bootstrap(level).openSession();
   }
 
   private QueryStoreFixture openSession() {
@@ -290,8 +295,14 @@ public final class QueryStoreFixture implements AutoCloseable {
     return this;
   }
 
-  /** Sets the cluster level. */
+  /** Raises the cluster level. */
   public QueryStoreFixture level(int level) {
+    try (StoreView view = store.view()) {
+      if (level < view.rules().level()) {
+        throw new IllegalArgumentException(
+            "cannot lower the level to " + level + "; open the store at that level");
+      }
+    }
     apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level)));
     return this;
   }

@@ -13,7 +13,6 @@ import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.query.active.ActiveAnswer;
 import bindery.query.active.ActiveAnswerService;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
@@ -33,8 +32,7 @@ final class RelayLinksQueryTest {
         LeaseQuery.byLink(1, QueryStoreFixture.client(9), relay).requesting(List.of(100));
     RequestorMirror mirror = new RequestorMirror(query, QueryScope.ALL);
     long now = DhcpTime.ofUnixMillis(QueryStoreFixture.NOW * 1_000) + 5;
-    try (QueryStoreFixture store =
-        QueryStoreFixture.open(directory, BindingStore.LEVEL_SUPPORTED)) {
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
       store
           .subnet(1, "2001:db8:1::/64")
           .subnet(2, "2001:db8:2::/64")
@@ -64,8 +62,7 @@ final class RelayLinksQueryTest {
   @Test
   void link_ofAServerWhoseClockIsBehind_lastsAsLongAsItsLease(@TempDir Path directory) {
     Ipv6Address relay = Ipv6Address.parse("2001:db8:1::1");
-    try (QueryStoreFixture store =
-        QueryStoreFixture.open(directory, BindingStore.LEVEL_SUPPORTED)) {
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
       store.subnet(2, "2001:db8:2::/64");
       OpenSession.Builder open =
           OpenSession.newBuilder().setSource("kea").setFeeder("test").setEpoch(2);

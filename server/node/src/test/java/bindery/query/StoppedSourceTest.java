@@ -1,5 +1,6 @@
 package bindery.query;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,7 +20,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -27,6 +31,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers while a server or its feeder has stopped, and after it reports again. */
 final class StoppedSourceTest extends ClockTestBase {
+  // Marks the tests that start at level 7, and not at the newest.
+  private static final String CHOOSES_LEVEL = "chooses-level";
+
   private static final int DAY = 24 * HOUR;
   private static final int TICK = 30;
 
@@ -37,8 +44,16 @@ final class StoppedSourceTest extends ClockTestBase {
     kea = addServer("a");
   }
 
+  @BeforeEach
+  void upgrade(TestInfo test) {
+    if (!test.getTags().contains(CHOOSES_LEVEL)) {
+      store.level(LEVEL_SUPPORTED);
+    }
+  }
+
   @ParameterizedTest
-  @ValueSource(ints = {7, 8})
+  @ValueSource(ints = {7, LEVEL_SUPPORTED})
+  @Tag(CHOOSES_LEVEL)
   void outage_leasesAgeOnlyWhileTheClusterRuns_untilTheServerReports(int level) {
     store.level(level);
     kea.grant(1, 100);
@@ -57,7 +72,8 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {7, 8})
+  @ValueSource(ints = {7, LEVEL_SUPPORTED})
+  @Tag(CHOOSES_LEVEL)
   void serverStoppedWhileAhead_losesItsLead_andNoLifetimeExceedsTheGrant(int level) {
     store.level(level);
     kea.grant(1, HOUR);
@@ -74,7 +90,6 @@ final class StoppedSourceTest extends ClockTestBase {
 
   @Test
   void serverStoppedWhileAhead_losesItsLead_alsoWhileClusterTimeStalls() {
-    store.level(8);
     kea.grant(1, HOUR);
     nodeClock -= 2 * HOUR;
     pass(0);
@@ -184,7 +199,8 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, true", "8, true", "8, false"})
+  @CsvSource({"7, true", LEVEL_SUPPORTED + ", true", LEVEL_SUPPORTED + ", false"})
+  @Tag(CHOOSES_LEVEL)
   void reportAfterAnOutage_correctsASubscribersLifetimes(int level, boolean staysConnected) {
     store.level(level);
     kea.grant(1, 300);
@@ -240,7 +256,8 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, false", "8, true"})
+  @CsvSource({"7, false", LEVEL_SUPPORTED + ", true"})
+  @Tag(CHOOSES_LEVEL)
   void purge_keepsTheLeasesOfAStoppedFeeder_fromLevel8(int level, boolean isKept) {
     store.level(level);
     kea.grant(1, 300);
@@ -253,7 +270,14 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @ParameterizedTest(name = "level {0}: {1} leases omitted, {2} sent")
-  @CsvSource({"8, 21, 1, 22", "8, 21, 20, 41", "8, 21, 21, 21", "8, 20, 1, 1", "7, 21, 1, 1"})
+  @CsvSource({
+    LEVEL_SUPPORTED + ", 21, 1, 22",
+    LEVEL_SUPPORTED + ", 21, 20, 41",
+    LEVEL_SUPPORTED + ", 21, 21, 21",
+    LEVEL_SUPPORTED + ", 20, 1, 1",
+    "7, 21, 1, 1"
+  })
+  @Tag(CHOOSES_LEVEL)
   void serverReclaimsWhileAhead_sweepOfMoreThanHalfAnd20IsHeld(
       int level, int omitted, int sent, int remaining) {
     store.level(level);

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.log.v1.Lease;
 import bindery.query.ClockedServer;
 import bindery.query.QueryStoreFixture;
-import bindery.store.BindingStore;
 import bindery.v1.LeaseChange;
 import bindery.v1.WatchGrpc;
 import bindery.v1.WatchRequest;
@@ -149,7 +148,6 @@ final class WatchServiceTest {
 
   @Test
   void watch_afterAnOutage_sendsLeasesInDoubt_andEndsWhenTheServerReports() {
-    store.level(BindingStore.LEVEL_SUPPORTED).finishJobs();
     ClockedServer kea = new ClockedServer(store, "b", NOW);
     kea.grant(1, 300);
     kea.advance(600);

@@ -1,5 +1,6 @@
 package bindery.kea.ha;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
@@ -34,7 +35,7 @@ final class HaOlderClusterTest extends SimulatedPairTestBase {
           .asString()
           .contains("WARN", "bindery upgrade finalize");
     }
-    simulation.cluster.setLevel(LevelRules.LEVEL_OF_DOUBT);
+    simulation.cluster.setLevel(LEVEL_SUPPORTED);
     assertLeases(older, unreported);
   }
 }

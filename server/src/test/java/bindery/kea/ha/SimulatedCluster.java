@@ -34,7 +34,8 @@ final class SimulatedCluster implements AutoCloseable {
 
   SimulatedCluster(Path directory, int level) {
     store = new ApplyFixture(directory);
-    setLevel(level);
+    store.replayAt(level);
+    this.level = level;
     store.addLink("access", "2001:db8::/64");
   }
 

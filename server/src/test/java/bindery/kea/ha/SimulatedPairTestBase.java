@@ -1,9 +1,9 @@
 package bindery.kea.ha;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -30,7 +30,7 @@ abstract class SimulatedPairTestBase {
   }
 
   SimulatedPairTestBase(Path directory) {
-    this(directory, LevelRules.LEVEL_OF_DOUBT, TrackingLimits.DEFAULT);
+    this(directory, LEVEL_SUPPORTED, TrackingLimits.DEFAULT);
   }
 
   @AfterEach

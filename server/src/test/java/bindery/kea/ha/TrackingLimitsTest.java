@@ -1,10 +1,10 @@
 package bindery.kea.ha;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.state.GapTracker;
-import bindery.store.model.LevelRules;
 import bindery.tls.CapturedLog;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TrackingLimitsTest extends SimulatedPairTestBase {
 
   TrackingLimitsTest(@TempDir Path directory) {
-    super(directory, LevelRules.LEVEL_OF_DOUBT, new TrackingLimits(1, 100));
+    super(directory, LEVEL_SUPPORTED, new TrackingLimits(1, 100));
   }
 
   @Test

@@ -39,7 +39,6 @@ final class ActiveQueryRunnerTest {
   void start(@TempDir Path directory) throws IOException {
     store =
         QueryStoreFixture.open(directory)
-            .level(3)
             .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32"))
             .feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)));
     listeners = new ActiveServersFixture(store, 2);

@@ -172,7 +172,7 @@ final class ReplicaHealthChecksTest {
             .setCltt(QueryStoreFixture.NOW - 60)
             .setCurrent(true);
     QueryStoreFixture store =
-        QueryStoreFixture.open(directory, 7)
+        QueryStoreFixture.open(directory)
             .link("a", List.of("2001:db8:a::/64"), List.of())
             .addPartnerFeeder()
             .feed(QueryStoreFixture.exchange(1, "a").addLeases(lease))

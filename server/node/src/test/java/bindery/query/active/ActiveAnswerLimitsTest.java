@@ -13,7 +13,6 @@ import bindery.query.Answer;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
 import bindery.query.RequestorMirror;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.row.BindingChange;
 import bindery.store.scan.BindingSelector;
@@ -42,7 +41,7 @@ final class ActiveAnswerLimitsTest {
 
   ActiveAnswerLimitsTest(@TempDir Path directory) {
     store =
-        QueryStoreFixture.open(directory, BindingStore.LEVEL_SUPPORTED)
+        QueryStoreFixture.open(directory)
             .link("a", List.of("2001:db8:a::/64"), List.of())
             .finishJobs();
     store.feed(exchange(0, "a").addLeases(address("2001:db8:a::ff", 7_200, 7_200)));

@@ -33,6 +33,7 @@ import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.model.EntryLimits;
 import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.StoreDirectory;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
@@ -55,6 +56,8 @@ import java.util.Optional;
 /**
  * Applies log entries to a real store for a test, at a cluster time that the test controls.
  *
+ * <p>The store starts at the newest level. A test of an older rule calls {@link #replayAt}.
+ *
  * <p>Times in tests are seconds after {@link #START}.
  */
 public final class ApplyFixture implements AutoCloseable {
@@ -70,11 +73,13 @@ public final class ApplyFixture implements AutoCloseable {
       Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
 
   private static final int STEPS_MAX = 10_000;
+  private static final int SET_UP_ENTRIES_MAX = 20;
 
   public static final StoreOptions SMALL = new StoreOptions(8L << 20, 1L << 20);
 
   private final Path directory;
   private final LogEntryApplier applier;
+  private final List<Command> setUp = new ArrayList<>();
   private BindingStore store;
   private long index;
   private long now = NOW;
@@ -95,6 +100,36 @@ public final class ApplyFixture implements AutoCloseable {
     this.directory = directory;
     this.applier = applier;
     store = BindingStore.open(directory, SMALL, applier);
+    index = Math.max(0, store.applied().index());
+    if (index == 0) {
+      apply(level(BindingStore.LEVEL_SUPPORTED));
+    }
+  }
+
+  /**
+   * Replaces the store with one that started at this level, and applies the test's set-up again.
+   * Sessions and link ids stay valid.
+   */
+  public void replayAt(int level) {
+    if (index != setUp.size()) {
+      throw new IllegalStateException("too many entries to replay; choose the level earlier");
+    }
+    if (level == currentLevel()) {
+      return;
+    }
+    store.close();
+    StoreDirectory.delete(directory);
+    store = BindingStore.open(directory, SMALL, applier);
+    setUp.set(0, setUp.get(0).toBuilder().setSetCluster(level(level).getSetCluster()).build());
+    for (int i = 0; i < setUp.size(); i++) {
+      store.apply(1, i + 1L, setUp.get(i));
+    }
+  }
+
+  private long currentLevel() {
+    try (StoreView view = store.view()) {
+      return view.rules().level();
+    }
   }
 
   /** Closes the store and opens it again, which discards everything that is only in memory. */
@@ -108,7 +143,7 @@ public final class ApplyFixture implements AutoCloseable {
     return DhcpTime.ofUnixSeconds(START + seconds);
   }
 
-  /** Returns the command that sets the cluster level. */
+  /** Returns the command that raises the cluster level. */
   public static Command.Builder level(int level) {
     return Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level));
   }
@@ -120,7 +155,16 @@ public final class ApplyFixture implements AutoCloseable {
 
   public Result apply(Command.Builder command) {
     command.setLevel(1).setProposedAtMillis((START + now) * 1_000);
-    return store.apply(1, ++index, command.build());
+    long level = command.getSetCluster().getLevel();
+    if (level != 0 && level < currentLevel()) {
+      // The store would ignore it, and the test would check other rules than it names.
+      throw new IllegalArgumentException("cannot lower the level to " + level + "; use replayAt");
+    }
+    Command entry = command.build();
+    if (index < SET_UP_ENTRIES_MAX) {
+      setUp.add(entry);
+    }
+    return store.apply(1, ++index, entry);
   }
 
   /** Returns the index of the last entry. */

@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +13,7 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how an exchange updates a binding's CLT, relay data, ids and options. */
 class BindingAttributeRulesTest {
@@ -86,6 +91,16 @@ class BindingAttributeRulesTest {
     assertThat(binding.options()).isEqualTo(option("old"));
   }
 
+  // From level 6 on, the row keeps the line, and only answers omit it.
+  private void assertDirect(int level) {
+    assertThat(storedBinding().relayData()).isEqualTo(level < 6 ? Bytes.EMPTY : relayData("old"));
+    try (StoreView view = store.view();
+        BindingCursor rows = view.scan(new BindingSelector.All(List.of()), false, 0)) {
+      assertThat(rows.next()).isTrue();
+      assertThat(rows.row().relayDataSize()).isZero();
+    }
+  }
+
   private void assertNew(long clt) {
     BindingRecord binding = storedBinding();
     assertThat(binding.cltt()).isEqualTo(storeTime(clt));
@@ -133,12 +148,14 @@ class BindingAttributeRulesTest {
     assertThat(storedBinding().relayData()).isEqualTo(relayData("new"));
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(ints = {5, LEVEL_SUPPORTED})
   @DisplayName("3.8, S-54: a direct exchange drops relay data and keeps the ids")
-  void put_newerDirect_dropsDataAndKeepsIds() {
+  void put_newerDirect_dropsDataAndKeepsIds(int level) {
+    store.replayAt(level);
     feed.send(ExchangeBuilder.of(ALICE, 11).put(LEASE).options("new"));
     BindingRecord binding = storedBinding();
-    assertThat(binding.relayData().isEmpty()).isTrue();
+    assertDirect(level);
     assertThat(binding.relayIds()).containsExactly(StoreSamples.RELAY);
     assertThat(binding.remoteIds()).containsExactly(StoreSamples.REMOTE);
     assertThat(binding.options()).isEqualTo(option("new"));
@@ -152,44 +169,83 @@ class BindingAttributeRulesTest {
     assertNew(11);
   }
 
-  @Test
-  void seen_direct_dropsDataAndKeepsIds() {
+  @ParameterizedTest
+  @ValueSource(ints = {5, LEVEL_SUPPORTED})
+  void seen_direct_dropsDataAndKeepsIds(int level) {
+    store.replayAt(level);
     feed.send(ExchangeBuilder.of(ALICE, 11).seen(LEASE));
-    assertThat(storedBinding().relayData().isEmpty()).isTrue();
+    assertDirect(level);
     assertThat(storedBinding().relayIds()).containsExactly(StoreSamples.RELAY);
     assertThat(storedBinding().cltt()).isEqualTo(storeTime(11));
   }
 
   @Test
-  void put_newLeaseInOlderExchange_keepsAttributes() {
+  void level5_put_newLeaseInOlderExchange_keepsAttributes() {
+    store.replayAt(5);
     feed.send(relayed(9).put(OTHER));
     assertOld(10);
     assertThat(storedBinding().leases()).containsOnlyKeys(LEASE, OTHER);
   }
 
   @Test
-  void put_newLeaseAtSameTime_replacesAttributes() {
+  void level5_put_newLeaseAtSameTime_replacesAttributes() {
+    store.replayAt(5);
     partner.send(relayed(10).put(OTHER));
     assertNew(10);
   }
 
   @Test
-  void copy_newLeaseAtSameTime_keepsAttributes() {
+  void level5_copy_newLeaseAtSameTime_keepsAttributes() {
+    store.replayAt(5);
     partner.send(relayed(10).put(OTHER).copy());
     assertOld(10);
     assertThat(storedBinding().leases()).containsOnlyKeys(LEASE, OTHER);
   }
 
   @Test
-  void copy_newer_replacesAttributes() {
+  void level5_copy_newer_replacesAttributes() {
+    store.replayAt(5);
     partner.send(relayed(11).put(OTHER).copy());
     assertNew(11);
   }
 
   @Test
-  void put_withEndOfLastLease_isComparedWithPreviousClt() {
+  void level5_put_withEndOfLastLease_isComparedWithPreviousClt() {
+    store.replayAt(5);
     feed.send(old(20).seen(LEASE));
     feed.send(relayed(15).end(LEASE).put(OTHER));
+    assertOld(20);
+    assertThat(storedBinding().leases()).containsOnlyKeys(OTHER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"9, false, 10, old", "10, false, 10, new", "10, true, 10, old", "11, true, 11, new"})
+  void put_newLeaseOnTheSameLine_takesAttributesOfTheNewestExchange(
+      long clt, boolean isCopy, long expectedClt, String expectedOptions) {
+    ExchangeBuilder exchange = old(clt).options("new").put(OTHER);
+    partner.send(isCopy ? exchange.copy() : exchange);
+
+    assertThat(storedBinding().leases()).containsOnlyKeys(LEASE, OTHER);
+    assertThat(storedBinding().cltt()).isEqualTo(storeTime(expectedClt));
+    assertThat(storedBinding().options()).isEqualTo(option(expectedOptions));
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {9, 10, 11})
+  void put_newLeaseOnAnotherLine_getsItsOwnAttributes(long clt) {
+    partner.send(relayed(clt).put(OTHER));
+
+    assertOld(10);
+    BindingRecord second = store.bindingOf(OTHER).orElseThrow();
+    assertThat(second.cltt()).isEqualTo(storeTime(clt));
+    assertThat(second.relayIds()).containsExactly(NEW_RELAY);
+    assertThat(second.options()).isEqualTo(option("new"));
+  }
+
+  @Test
+  void put_onTheSameLineWithEndOfLastLease_isComparedWithPreviousClt() {
+    feed.send(old(20).seen(LEASE));
+    feed.send(old(15).options("new").end(LEASE).put(OTHER));
     assertOld(20);
     assertThat(storedBinding().leases()).containsOnlyKeys(OTHER);
   }

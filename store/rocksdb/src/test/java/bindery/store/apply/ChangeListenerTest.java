@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -163,9 +164,9 @@ final class ChangeListenerTest implements ChangeListener {
 
   // dhcpd repeats every lease when it rewrites its file. Level 3 must keep its rule.
   @ParameterizedTest(name = "level {0}")
-  @CsvSource({"3, 1", "4, 0"})
+  @CsvSource({"3, 1", "4, 0", LEVEL_SUPPORTED + ", 0"})
   void identicalUpdate_fromLevelFourOn_isNoChange(int level, int changes) {
-    var unused = cluster.apply(ApplyFixture.level(level));
+    cluster.replayAt(level);
     subscribe();
 
     ItemResult put = kea.send(exchange(CLIENT, NOW - 100).put(FIRST));
@@ -178,7 +179,6 @@ final class ChangeListenerTest implements ChangeListener {
 
   @Test
   void update_withTheSameCltButOtherContent_isAChange() {
-    var unused = cluster.apply(ApplyFixture.level(4));
     subscribe();
 
     var unused1 = kea.send(exchange(CLIENT, NOW - 100).put(FIRST, 100, 900_000));
@@ -190,7 +190,6 @@ final class ChangeListenerTest implements ChangeListener {
 
   @Test
   void identicalUpdate_duringAResync_stillProtectsTheLeaseFromTheSweep() {
-    var unused = cluster.apply(ApplyFixture.level(4));
     subscribe();
 
     var unused1 = kea.send(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());

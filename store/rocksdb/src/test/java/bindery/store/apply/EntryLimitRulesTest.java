@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Apply;
@@ -14,7 +15,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.model.EntryLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
 import bindery.v1.RejectReason;
 import java.nio.file.Path;
@@ -22,6 +22,8 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the size and count limits on log entries, which apply from level 2. */
 class EntryLimitRulesTest {
@@ -47,10 +49,6 @@ class EntryLimitRulesTest {
     store.close();
   }
 
-  private void upgradeToLevel2() {
-    store.apply(ApplyFixture.level(2));
-  }
-
   private static LeaseKey address(int number) {
     return StoreSamples.address("2001:db8::" + number);
   }
@@ -71,7 +69,6 @@ class EntryLimitRulesTest {
 
   @Test
   void searchForOlderLeases_loadsOnlyTheBindingsThatFit() {
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_DOUBT));
     ApplyFixture.Feed feed = store.feed("kea", "a");
     for (int line = 1; line <= 8; line++) {
       assertThat(feed.send(onLine(line, 10)).getMessage()).isEmpty();
@@ -89,11 +86,13 @@ class EntryLimitRulesTest {
     return ExchangeBuilder.of(ALICE, clt).line("port" + line, "fe80::" + line).put(address(line));
   }
 
-  @Test
-  void exchange_moreRelayIdsThanRelays_isRejectedFromLevel2On() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LEVEL_SUPPORTED})
+  void exchange_moreRelayIdsThanRelays_isRejectedFromLevel2On(int level) {
+    store.replayAt(1);
     ApplyFixture.Feed feed = store.feed("kea", "a");
     assertThat(feed.send(ids(10, 2))).isEqualTo(ItemResult.getDefaultInstance());
-    upgradeToLevel2();
+    store.apply(ApplyFixture.level(level));
 
     assertRejected(
         feed.send(ids(11, 2)), RejectReason.BAD_RELAY_ID, "2 relay-IDs (expected at most 1)");
@@ -103,7 +102,6 @@ class EntryLimitRulesTest {
 
   @Test
   void exchange_thatMakesABindingTooLarge_isRejectedAndChangesNothing() {
-    upgradeToLevel2();
     ApplyFixture.Feed feed = store.feed("kea", "a");
     assertThat(feed.send(ids(10, 1))).isEqualTo(ItemResult.getDefaultInstance());
     BindingRecord before = store.binding(0, ALICE).orElseThrow();
@@ -121,7 +119,6 @@ class EntryLimitRulesTest {
 
   @Test
   void exchange_thatTakesLeasesOfManyClients_isRejectedWhereTheirBindingsAreTooLarge() {
-    upgradeToLevel2();
     ApplyFixture.Feed feed = store.feed("kea", "a");
     for (int i = 1; i <= 6; i++) {
       feed.send(ExchangeBuilder.of(StoreSamples.client(i), 10).put(address(i)));
@@ -140,15 +137,17 @@ class EntryLimitRulesTest {
     assertThat(store.holder("2001:db8::1")).hasValue(ALICE);
   }
 
-  @Test
-  void exchange_thatEndsOrRenewsInOversizedBinding_isAccepted() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LEVEL_SUPPORTED})
+  void exchange_thatEndsOrRenewsInOversizedBinding_isAccepted(int level) {
+    store.replayAt(1);
     ApplyFixture.Feed feed = store.feed("kea", "a");
     ExchangeBuilder large = ids(10, 5);
     for (int i = 2; i <= 9; i++) {
       large.put(address(i));
     }
     feed.send(large);
-    upgradeToLevel2();
+    store.apply(ApplyFixture.level(level));
 
     assertThat(feed.send(ExchangeBuilder.of(ALICE, 11).put(address(1)).put(address(2))))
         .as("a renewal of two leases")
@@ -167,7 +166,6 @@ class EntryLimitRulesTest {
 
   @Test
   void entry_largerThanOneWrite_isAppliedCompletely() {
-    upgradeToLevel2();
     ApplyFixture.Feed feed = store.feed("kea", "a");
     bindery.log.v1.Item[] items = new bindery.log.v1.Item[20];
     for (int i = 0; i < items.length; i++) {
@@ -191,7 +189,6 @@ class EntryLimitRulesTest {
 
   @Test
   void open_overSourceLimit_isRefusedUntilOneIsRemoved() {
-    upgradeToLevel2();
     for (String source : List.of("kea1", "kea2", "kea3")) {
       assertThat(store.open(source, "a", 1).hasRefusal()).isFalse();
     }
@@ -210,7 +207,6 @@ class EntryLimitRulesTest {
 
   @Test
   void open_overFeederLimit_evictsLongestSilentFeeder() {
-    upgradeToLevel2();
     for (String feeder : List.of("a", "b", "c")) {
       store.open("kea", feeder, 1);
     }
@@ -227,12 +223,14 @@ class EntryLimitRulesTest {
     assertThat(feeders()).containsExactlyInAnyOrder("a", "c", "d");
   }
 
-  @Test
-  void open_tooManyFeedersFromLevel1_succeedsAfterHourOfSilence() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LEVEL_SUPPORTED})
+  void open_tooManyFeedersFromLevel1_succeedsAfterHourOfSilence(int level) {
+    store.replayAt(1);
     for (String feeder : List.of("a", "b", "c", "d")) {
       store.open("kea", feeder, 1);
     }
-    upgradeToLevel2();
+    store.apply(ApplyFixture.level(level));
     assertThat(store.open("kea", "e", 1).hasRefusal()).isTrue();
     store.setNow(ApplyFixture.NOW + HOUR);
 
@@ -241,10 +239,12 @@ class EntryLimitRulesTest {
     assertThat(feeders()).hasSize(3).contains("e");
   }
 
-  @Test
-  void open_newFeeder_evictsThoseSilentFor90Days() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LEVEL_SUPPORTED})
+  void open_newFeeder_evictsThoseSilentFor90Days(int level) {
+    store.replayAt(1);
     store.open("kea", "old", 1);
-    upgradeToLevel2();
+    store.apply(ApplyFixture.level(level));
     store.open("kea", "a", 1); // the old feeder's silence counts from here
     store.setNow(ApplyFixture.NOW + 90 * DAY - 1);
     store.open("kea", "a", 1);
@@ -265,8 +265,10 @@ class EntryLimitRulesTest {
     }
   }
 
-  @Test
-  void putLink_validatedAgainstOutdatedLinks_isRefusedFromLevel2On() {
+  @ParameterizedTest
+  @ValueSource(ints = {2, LEVEL_SUPPORTED})
+  void putLink_validatedAgainstOutdatedLinks_isRefusedFromLevel2On(int level) {
+    store.replayAt(1);
     long validatedAt = store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64")).getRevision();
     store.putLink(ApplyFixture.link("edge-2", "2001:db8:2::/64"));
     bindery.log.v1.PutLink.Builder put =
@@ -274,7 +276,7 @@ class EntryLimitRulesTest {
             .setLink(ApplyFixture.link("edge-3", "2001:db8:1::/80"))
             .setExpectedLinksChanged(validatedAt);
     assertThat(store.apply(Command.newBuilder().setPutLink(put)).hasRefusal()).isFalse();
-    upgradeToLevel2();
+    store.apply(ApplyFixture.level(level));
 
     Refusal refusal = store.apply(Command.newBuilder().setPutLink(put)).getRefusal();
 
@@ -287,8 +289,8 @@ class EntryLimitRulesTest {
   }
 
   @Test
-  void putLink_overTotalPartLimit_isRefused() {
-    upgradeToLevel2();
+  void level7_putLink_overTotalPartLimit_isRefused() {
+    store.replayAt(7);
     store.addLink("edge-1", "2001:db8:1::/64", "2001:db8:2::/64", "2001:db8:3::/64");
 
     Result refused =
@@ -306,5 +308,16 @@ class EntryLimitRulesTest {
                 .putLink(ApplyFixture.link("edge-1", "2001:db8:4::/64", "2001:db8:5::/64"))
                 .hasRefusal())
         .isFalse();
+  }
+
+  @Test
+  void putLink_overThreeTimesThePartLimit_isRefused() {
+    for (int i = 1; i <= 18; i++) {
+      assertThat(store.addLink("edge-" + i, "2001:db8:" + i + "::/64")).isPositive();
+    }
+    Refusal refusal = store.putLink(ApplyFixture.link("last", "2001:db8:ff::/64")).getRefusal();
+
+    assertThat(refusal.getCode()).isEqualTo(Refusal.Code.TOO_MANY_ROWS);
+    assertThat(refusal.getMessage()).contains("would have 19 ", "at most 18");
   }
 }

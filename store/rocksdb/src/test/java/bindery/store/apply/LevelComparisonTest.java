@@ -192,7 +192,7 @@ final class LevelComparisonTest {
 
     Cluster(Path directory, int level) {
       store = new ApplyFixture(directory.resolve("level-" + level));
-      store.apply(ApplyFixture.level(level));
+      store.replayAt(level);
       store.addLink("one", "2001:db8:1::/64");
       store.putLink(
           ApplyFixture.link("two", "2001:db8:2::/64").addSubnets(ApplyFixture.subnet("kea", 2)));

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the rules of level 6 for lines, prefix lengths, registered addresses and interface-ids. */
+/** Tests the rules for lines, prefix lengths, registered addresses and interface-ids. */
 final class LineRulesTest {
   private static final Duid A = client(1);
   private static final Duid B = client(2);
@@ -53,7 +53,6 @@ final class LineRulesTest {
   @BeforeEach
   void open(@TempDir Path directory) {
     store = new ApplyFixture(directory);
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES - 1));
     link =
         store
             .putLink(
@@ -112,7 +111,6 @@ final class LineRulesTest {
 
   @Test
   void put_onASecondLine_leavesTheFirstLeaseOnItsLine() {
-    upgrade();
     for (long time = 99_000; time < 99_004; time += 2) {
       kea.send(on("a", A, time).relay(StoreSamples.RELAY).put(FIRST));
       kea.send(on("b", A, time + 1).remote(StoreSamples.REMOTE).put(SECOND));
@@ -130,6 +128,7 @@ final class LineRulesTest {
 
   @Test
   void put_onASecondLineBelowLevel6_isRepairedByTheNextRenewal() {
+    store.replayAt(LevelRules.LEVEL_OF_LINES - 1);
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("b", A, 99_001).put(SECOND));
     assertThat(lineOf(FIRST)).isEqualTo("b");
@@ -142,7 +141,6 @@ final class LineRulesTest {
 
   @Test
   void move_oneLeaseAtATime_endsInThePrimaryBinding() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(ADDRESS).put(FIRST));
     kea.send(on("b", A, 99_010).put(ADDRESS));
     kea.send(on("b", A, 99_010).put(FIRST));
@@ -155,7 +153,6 @@ final class LineRulesTest {
 
   @Test
   void put_fromAnotherPeerAddress_getsItsOwnRouteButIsNoMove() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST).put(SECOND));
     kea.send(on("a", A, 99_010).line("a", "fe80::2").put(SECOND));
 
@@ -165,8 +162,6 @@ final class LineRulesTest {
 
   @Test
   void seen_fromAnotherFeederInTheSameSecond_movesTheLease() {
-    upgrade();
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES + 1));
     ApplyFixture.Feed partner = store.feed("kea", "partner");
     kea.send(on("a", A, 99_000).put(FIRST));
     partner.send(on("b", A, 99_000).put(FIRST));
@@ -180,8 +175,6 @@ final class LineRulesTest {
 
   @Test
   void seen_oldAndMovingALeaseInTheFuture_keepsCltOfBinding() {
-    upgrade();
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("b", A, ApplyFixture.NOW + 500).put(SECOND));
     kea.send(on("c", A, 99_000).seen(SECOND));
@@ -192,7 +185,6 @@ final class LineRulesTest {
 
   @Test
   void endOrSeen_fromTheOtherLine_movesNoLease() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(ADDRESS).put(FIRST));
     kea.send(on("b", A, 99_001).put(SECOND));
     kea.send(on("b", A, 99_002).seen(FIRST));
@@ -206,7 +198,6 @@ final class LineRulesTest {
   @ParameterizedTest
   @ValueSource(strings = {"RELEASED", "EXPIRED"})
   void put_withUnknownRelaysAfterAnEnd_getsTheLastLineBack(String reason) {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("b", A, 99_000).relay(StoreSamples.RELAY).put(SECOND));
     kea.send(direct(A, 99_000).fromKea().end(FIRST).end(SECOND, Lease.EndReason.valueOf(reason)));
@@ -224,7 +215,6 @@ final class LineRulesTest {
   @ParameterizedTest
   @ValueSource(ints = {1_000, 17_000})
   void put_afterAnEnd_isStored_andGetsRelayDataBackUpToTheLimit(int bytes) {
-    upgrade();
     kea.send(direct(A, 99_000).relayed("x".repeat(bytes)).put(FIRST));
     assertThat(bindingOf(FIRST).relayData().size()).isGreaterThan(bytes);
     kea.send(direct(A, 99_000).fromKea().end(FIRST));
@@ -235,7 +225,6 @@ final class LineRulesTest {
 
   @Test
   void put_ofAnotherClientOrDirectAfterAnEnd_getsNoLine() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST).put(SECOND));
     kea.send(on("a", A, 99_001).end(FIRST).end(SECOND));
     kea.send(direct(B, 99_002).fromKea().put(FIRST));
@@ -246,7 +235,6 @@ final class LineRulesTest {
 
   @Test
   void put_direct_hidesTheRelayDataFromAnswersButKeepsTheLine() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(direct(A, 99_001).put(FIRST));
 
@@ -262,7 +250,6 @@ final class LineRulesTest {
 
   @Test
   void put_withAnotherLength_replacesThePrefixInAnyOrder() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("b", B, 99_060).put(LONGER));
     assertThat(kea.send(on("a", A, 99_000).put(FIRST)).getOutcome())
@@ -277,7 +264,6 @@ final class LineRulesTest {
 
   @Test
   void put_withAnotherLengthInTheSameEntry_replacesThePrefix() {
-    upgrade();
     store.group(
         kea.group(
             1, on("a", A, 99_000).put(FIRST).item(), on("a", A, 99_000).put(LONGER).copy().item()));
@@ -287,7 +273,6 @@ final class LineRulesTest {
 
   @Test
   void put_withAnotherLengthFromAnotherSourceOrServerKind_keepsBoth() {
-    upgrade();
     kea.send(on("a", A, 99_000).put(FIRST));
     store.feed("other", "tail").send(on("a", A, 99_001).put(LONGER));
     kea.send(direct(A, 99_002).put(prefix("3fff:1:0:100::/58")));
@@ -297,7 +282,6 @@ final class LineRulesTest {
 
   @Test
   void register_isStoredButHiddenFromAnswers() {
-    upgrade();
     LeaseKey inside = address("3fff:1:0:100::7");
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("a", B, 99_000).register(ADDRESS).register(inside));
@@ -322,6 +306,7 @@ final class LineRulesTest {
 
   @Test
   void interfaceId_selectsTheLinkFromLevel6AndAfterRenumbering() {
+    store.replayAt(LevelRules.LEVEL_OF_LINES - 1);
     int vlan = store.putLink(vlan(5)).getLink().getLink().getId();
     LeaseKey pooled = prefix("3fff:5:0:100::/56");
     LeaseKey reserved = prefix("3fff:ee::/48");
@@ -337,7 +322,6 @@ final class LineRulesTest {
 
   @Test
   void interfaceId_whereTheServerChoseAnotherSubnet_doesNotSelectTheLink() {
-    upgrade();
     store.putLink(vlan(5));
     kea.send(on("v5", A, 99_000).put(FIRST));
     store.feed("other", "tail").send(on("v5", B, 99_000).subnet(5).put(prefix("3fff:ee::/48")));
@@ -348,7 +332,6 @@ final class LineRulesTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
   void randomExchanges_leaveEachLeaseOnItsLastLine(int seed) {
-    upgrade();
     Random random = new Random(seed);
     List<LeaseKey> leases = List.of(ADDRESS, FIRST, SECOND, prefix("3fff:1:0:300::/56"));
     Map<LeaseKey, String> expected = new HashMap<>();

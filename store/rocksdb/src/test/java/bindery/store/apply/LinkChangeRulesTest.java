@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +27,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests creating, replacing and deleting links, and how bindings move as a result. */
 class LinkChangeRulesTest {
@@ -82,10 +85,10 @@ class LinkChangeRulesTest {
     feed.send(alice(11).put(FAR));
     Link.Builder near = ApplyFixture.link("near", "2001:db8:1::/64");
     Link.Builder far = ApplyFixture.link("far", "2001:db8:2::/64");
-    store.apply(ApplyFixture.level(7));
+    store.replayAt(7);
     assertThat(changeLinks("old", near, far).getRefusal().getCode())
         .isEqualTo(Refusal.Code.NOT_SUPPORTED);
-    store.apply(ApplyFixture.level(8));
+    store.apply(ApplyFixture.level(LEVEL_SUPPORTED));
     assertThat(changeLinks("missing", near, far).getRefusal().getCode())
         .isEqualTo(Refusal.Code.NOT_FOUND);
     assertOn(old, LEASE, FAR);
@@ -267,7 +270,8 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  void put_subnetMovesToAnotherLink_movesItsLeases() {
+  void level1_put_subnetMovesToAnotherLink_movesItsLeases() {
+    store.replayAt(1);
     int one =
         store
             .putLink(
@@ -285,6 +289,26 @@ class LinkChangeRulesTest {
             ApplyFixture.link("edge-2", "2001:db8:2::/64")
                 .addSubnets(ApplyFixture.subnet("kea", 17)));
     assertOn(moved.getLink().getLink().getId(), LEASE);
+  }
+
+  @Test
+  void put_subnetMovesToAnotherLink_movesOnlyLeasesOutsideAllPrefixes() {
+    int one = store.addLink("edge-1", "2001:db8:1::/64");
+    store.putLink(
+        ApplyFixture.link("edge-1", "2001:db8:1::/64").addSubnets(ApplyFixture.subnet("kea", 17)));
+    feed.send(alice(10).subnet(17).put(LEASE));
+    feed.send(ExchangeBuilder.of(StoreSamples.client(2), 10).subnet(17).put(FAR));
+    assertThat(store.bindingOf(FAR).orElseThrow().link()).isEqualTo(one);
+
+    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64"));
+    Result moved =
+        store.putLink(
+            ApplyFixture.link("edge-3", "2001:db8:3::/64")
+                .addSubnets(ApplyFixture.subnet("kea", 17)));
+
+    assertOn(one, LEASE);
+    assertThat(store.bindingOf(FAR).orElseThrow().link())
+        .isEqualTo(moved.getLink().getLink().getId());
   }
 
   @Test
@@ -357,7 +381,8 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  void put_targetBindingIsOlder_takesNewerAttributes() {
+  void level5_put_targetBindingIsOlder_takesNewerAttributes() {
+    store.replayAt(5);
     int one = store.addLink("edge-1", "2001:db8:1::/64");
     feed.send(alice(10).put(LEASE).relayed("old").relay(StoreSamples.RELAY));
     feed.send(alice(20).put(FAR).relayed("new").remote(StoreSamples.REMOTE));
@@ -372,7 +397,8 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  void put_targetBindingIsNewer_keepsItsAttributes() {
+  void level5_put_targetBindingIsNewer_keepsItsAttributes() {
+    store.replayAt(5);
     int one = store.addLink("edge-1", "2001:db8:1::/64");
     feed.send(alice(20).put(LEASE).relayed("new").relay(StoreSamples.RELAY));
     feed.send(alice(10).put(FAR).relayed("old").remote(StoreSamples.REMOTE));
@@ -382,6 +408,36 @@ class LinkChangeRulesTest {
     assertThat(merged.cltt()).isEqualTo(storeTime(20));
     assertThat(merged.relayIds()).containsExactly(StoreSamples.RELAY);
     assertThat(merged.remoteIds()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 20, near", "30, 30, far"})
+  void put_targetBindingOnTheSameLine_hasTheNewerAttributes(
+      long clt, long expectedClt, String expectedOptions) {
+    int one = store.addLink("edge-1", "2001:db8:1::/64");
+    feed.send(alice(20).put(LEASE).line("a", "fe80::1").options("near"));
+    feed.send(alice(clt).put(FAR).line("a", "fe80::1").options("far"));
+    assertOn(NO_LINK, FAR);
+    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64", "2001:db8:2::/64"));
+
+    assertOn(one, LEASE, FAR);
+    BindingRecord merged = store.binding(one, ALICE).orElseThrow();
+    assertThat(merged.cltt()).isEqualTo(storeTime(expectedClt));
+    assertThat(merged.options().toArray())
+        .isEqualTo(ExchangeBuilder.option(expectedOptions).toByteArray());
+  }
+
+  @Test
+  void put_targetBindingOnAnotherLine_keepsBothLines() {
+    int one = store.addLink("edge-1", "2001:db8:1::/64");
+    feed.send(alice(10).put(LEASE).relayed("old").relay(StoreSamples.RELAY));
+    feed.send(alice(20).put(FAR).relayed("new").remote(StoreSamples.REMOTE));
+    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64", "2001:db8:2::/64"));
+
+    assertThat(store.bindingOf(LEASE).orElseThrow().relayIds()).containsExactly(StoreSamples.RELAY);
+    BindingRecord moved = store.bindingOf(FAR).orElseThrow();
+    assertThat(moved.link()).isEqualTo(one);
+    assertThat(moved.remoteIds()).containsExactly(StoreSamples.REMOTE);
   }
 
   @Test

@@ -33,7 +33,6 @@ class LinkResolutionRulesTest {
 
   LinkResolutionRulesTest(@TempDir Path temp) {
     store = new ApplyFixture(temp);
-    store.apply(ApplyFixture.level(2));
     one =
         store
             .putLink(
@@ -133,6 +132,7 @@ class LinkResolutionRulesTest {
   @Test
   void levelUpgrade_rehomesLeasesPlacedBySubnetId(@TempDir Path temp) {
     try (ApplyFixture old = new ApplyFixture(temp)) {
+      old.replayAt(1);
       int relayed = old.addLink("edge-1", "2001:db8:1::/64");
       Link.Builder numbered =
           ApplyFixture.link("edge-2", "2001:db8:2::/64").addSubnets(ApplyFixture.subnet("kea", 18));

@@ -28,9 +28,7 @@ final class LongRunningRulesTest {
   @Test
   void open_longRunning_isStoredFromLevel5AndNeverMakesTheSourceSilent(@TempDir Path directory) {
     try (ApplyFixture store = new ApplyFixture(directory)) {
-      for (int level = 2; level <= 4; level++) {
-        var unused = store.apply(ApplyFixture.level(level));
-      }
+      store.replayAt(4);
       assertThat(open(store, true).getLongRunning()).isFalse();
 
       var unused = store.apply(ApplyFixture.level(5));

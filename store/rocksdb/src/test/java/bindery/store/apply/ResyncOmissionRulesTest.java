@@ -12,7 +12,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -70,7 +69,6 @@ class ResyncOmissionRulesTest {
 
   @Test
   void resync_thatOmitsNothing_skipsTheScan() {
-    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
     ApplyFixture.Feed counted = store.feed("counted", "a");
     resync(counted, copy(ALICE, 10, ONE), copy(ALICE, 10, TWO));
 

@@ -33,7 +33,6 @@ final class ServerSubnetRulesTest {
   // Link N has the id N, the prefix 2001:db8:N::/64 and the subnet id N.
   ServerSubnetRulesTest(@TempDir Path temp) {
     store = new ApplyFixture(temp);
-    store.apply(ApplyFixture.level(6));
     store.putLink(link(1));
     store.putLink(link(2).addAliases(ApplyFixture.toByteString(RELAY)));
     store.putLink(link(3));
@@ -49,10 +48,6 @@ final class ServerSubnetRulesTest {
   void verify() {
     assertThat(store.verify().errors()).isEmpty();
     store.close();
-  }
-
-  private void upgrade() {
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
   }
 
   private static ExchangeBuilder alice(long clt, int subnet) {
@@ -81,7 +76,6 @@ final class ServerSubnetRulesTest {
     "nothing confirms the id, 3, 3fff::1, 2"
   })
   void put_isOnTheLinkThatTwoFactsSelect(String reason, int subnet, String address, int link) {
-    upgrade();
 
     feed.send(alice(10, subnet).put(StoreSamples.address(address)));
 
@@ -91,11 +85,12 @@ final class ServerSubnetRulesTest {
 
   @Test
   void upgrade_movesStoredLeases() {
+    store.replayAt(6);
     feed.send(alice(10, 1).put(MODEM));
     feed.send(alice(11, 3).put(ELSEWHERE));
     assertThat(linksOfAlice()).containsExactly(2);
 
-    upgrade();
+    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
 
     assertThat(linksOfAlice()).containsExactly(1, 3);
     assertThat(linksOfRelay()).containsExactly(1, 2, 3);
@@ -103,7 +98,6 @@ final class ServerSubnetRulesTest {
 
   @Test
   void removedAlias_findsItsLinkUntilTheLastLeaseExpires() {
-    upgrade();
     feed.send(alice(ApplyFixture.NOW, 2).put(StoreSamples.address("2001:db8:2::100"), 10, 20));
 
     store.putLink(link(2));
@@ -116,7 +110,6 @@ final class ServerSubnetRulesTest {
 
   @Test
   void linkChange_forgetsALinkThatTheRelaysClientsHaveLeft() {
-    upgrade();
     feed.send(alice(10, 3).put(ELSEWHERE));
 
     store.putLink(link(4).setName("kea/3"));
@@ -127,7 +120,6 @@ final class ServerSubnetRulesTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void moveWithoutGrant_isFoundByTheNewRelay_alsoAfterRehoming(boolean namesLease) {
-    upgrade();
     feed.send(alice(10, 3).linkAddress("2001:db8:3::1").relayed("old").put(ELSEWHERE));
     assertThat(linksOfRelay()).containsExactly(1, 2);
 
@@ -141,7 +133,6 @@ final class ServerSubnetRulesTest {
 
   @Test
   void directRenewalAfterAMove_staysWithTheNewRelay() {
-    upgrade();
     long now = ApplyFixture.NOW;
     feed.send(alice(now - 2, 3).linkAddress("2001:db8:3::1").put(ELSEWHERE, 10, 20));
     feed.send(alice(now - 1, 3).line("port", "fe80::1").seen(ELSEWHERE));
@@ -153,7 +144,6 @@ final class ServerSubnetRulesTest {
 
   @Test
   void firstLine_countsForTheClientsEarlierLeases() {
-    upgrade();
     feed.send(ExchangeBuilder.of(ALICE, 10).subnet(3).put(ELSEWHERE));
     LeaseKey expired = StoreSamples.address("2001:db8:3::101");
     feed.send(alice(20, 3).line("port", "fe80::1").put(expired, 10, 20));
@@ -163,7 +153,6 @@ final class ServerSubnetRulesTest {
 
   @Test
   void exchangeWithoutLeases_updatesTheBindingOnTheSubnetsLink() {
-    upgrade();
     feed.send(alice(10, 3).put(ELSEWHERE));
 
     feed.send(alice(20, 3));

@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Alive;
@@ -248,13 +249,14 @@ class SessionRulesTest {
 
   @Test
   void results_ofAnyEntry_includeRevisionAndClusterTime() {
-    store.setNow(500);
+    store.setNow(ApplyFixture.NOW + 50);
     Result first = store.open("kea", "a", 1);
     assertThat(first.getRevision()).isEqualTo(store.index());
-    assertThat(first.getClusterTimeMillis()).isEqualTo((ApplyFixture.START + 500) * 1_000);
-    store.setNow(400);
+    assertThat(first.getClusterTimeMillis())
+        .isEqualTo((ApplyFixture.START + ApplyFixture.NOW + 50) * 1_000);
+    store.setNow(ApplyFixture.NOW - 50);
     assertThat(store.open("kea", "a", 1).getClusterTimeMillis())
-        .isEqualTo((ApplyFixture.START + 500) * 1_000);
+        .isEqualTo((ApplyFixture.START + ApplyFixture.NOW + 50) * 1_000);
   }
 
   @Test
@@ -263,7 +265,7 @@ class SessionRulesTest {
         Command.newBuilder()
             .setSetCluster(
                 SetCluster.newBuilder()
-                    .setLevel(1)
+                    .setLevel(LEVEL_SUPPORTED)
                     .setIdentity(identity("edge-north"))
                     .setSettings(Settings.newBuilder().setRetainEndedSeconds(60)));
     assertThat(store.apply(first).hasRefusal()).isFalse();
@@ -272,7 +274,7 @@ class SessionRulesTest {
     try (StoreView view = store.view()) {
       assertThat(view.cluster()).contains("edge-north");
       assertThat(view.clusterDuid()).contains(new Duid(StoreSamples.RELAY.octets()));
-      assertThat(view.level()).isEqualTo(1);
+      assertThat(view.level()).isEqualTo(LEVEL_SUPPORTED);
     }
   }
 

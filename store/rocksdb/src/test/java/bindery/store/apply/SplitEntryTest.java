@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Apply;
@@ -15,7 +16,6 @@ import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.EntryLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.RowBatch;
@@ -91,7 +91,7 @@ class SplitEntryTest {
   }
 
   private static void openSession(RocksDbHandle database) {
-    SetCluster.Builder level = SetCluster.newBuilder().setLevel(LevelRules.LEVEL_OF_LIMITS);
+    SetCluster.Builder level = SetCluster.newBuilder().setLevel(LEVEL_SUPPORTED);
     OpenSession.Builder open = OpenSession.newBuilder().setSource("kea").setFeeder("a");
     apply(database, new AppliedIndex(1, 1), command().setSetCluster(level).build(), 0);
     apply(database, new AppliedIndex(1, 2), command().setOpenSession(open.setEpoch(1)).build(), 0);
@@ -128,6 +128,10 @@ class SplitEntryTest {
         int writesMax = writes;
         isComplete = isApplied(database, writesMax);
         if (!isComplete) {
+          // A crash also loses the caches of the apply thread.
+          database.flush();
+          database.release();
+          database = new RocksDbHandle(temp.resolve("ended-" + writes), cache, ApplyFixture.SMALL);
           Result resumed = apply(database, LAST, entry(), Integer.MAX_VALUE);
           assertThat(resumed.hasApply())
               .as("results after %s writes", writesMax)

@@ -1,5 +1,6 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that resyncs keep their guarantees when marks are stored apart from the bindings. */
@@ -87,7 +89,7 @@ final class SyncMarksTest {
   }
 
   private ApplyFixture.Feed imported(int level) {
-    var unused = store.apply(ApplyFixture.level(level));
+    store.replayAt(level);
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     send(kea, END_SYNC);
@@ -113,9 +115,10 @@ final class SyncMarksTest {
     }
   }
 
-  @Test
-  void unchangedResync_rewritesNoBinding_scansOnce_andLeavesNoMark() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+  @ParameterizedTest
+  @CsvSource({"5, 5", LEVEL_SUPPORTED + ", 1"})
+  void unchangedResync_rewritesNoBinding_scansAtMostOnce_andLeavesNoMark(int level, int steps) {
+    ApplyFixture.Feed kea = imported(level);
     byte[] before = StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow());
 
     begin(kea, LEASES);
@@ -123,7 +126,9 @@ final class SyncMarksTest {
     store.restart();
     send(kea, END_SYNC);
 
-    assertThat(store.stepAll()).as("four steps that count, and one that ends the job").isEqualTo(5);
+    assertThat(store.stepAll())
+        .as("four steps that count at level 5, and one that ends the job")
+        .isEqualTo(steps);
     assertThat(stored()).hasSize(LEASES);
     assertThat(StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow()))
         .isEqualTo(before);
@@ -132,7 +137,6 @@ final class SyncMarksTest {
 
   @Test
   void firstResync_needsNoMarksAndNoScan() {
-    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     assertThat(hasMarks()).isFalse();
@@ -145,7 +149,6 @@ final class SyncMarksTest {
 
   @Test
   void firstResyncThatStartsOver_sweepsWhatOnlyTheFirstAttemptSent() {
-    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     begin(kea, LEASES - 1);
@@ -171,7 +174,7 @@ final class SyncMarksTest {
 
   @Test
   void incompleteResync_removesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
     begin(kea, 3);
     send(kea, END_INCOMPLETE);
 
@@ -182,7 +185,7 @@ final class SyncMarksTest {
 
   @Test
   void sweepAboveTheLimit_isHeld_andKeepsItsMarksUntilItIsAccepted() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
     begin(kea, 3);
     send(kea, END_SYNC);
     var unused = store.stepAll();
@@ -203,7 +206,7 @@ final class SyncMarksTest {
 
   @Test
   void expiredLeases_doNotCountAsLive_andAreSweptIfOmitted() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
     store.setNow(NOW + 2 * ExchangeBuilder.VALID);
     begin(kea, 4);
     send(kea, END_SYNC);
@@ -218,7 +221,7 @@ final class SyncMarksTest {
 
   @Test
   void removingASource_deletesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
     begin(kea, LEASES);
     begin(store.feed("other", "a"), 2);
 
@@ -277,7 +280,7 @@ final class SyncMarksTest {
 
   @Test
   void malformedUnchangedItem_isRejected() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS);
+    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
     for (String leases : List.of("0020", "ff", "0101", "81" + "00".repeat(17))) {
       Unchanged.Builder item = Unchanged.newBuilder().setLeases(ByteString.fromHex(leases));
       assertThat(kea.send(Item.newBuilder().setUnchanged(item).build()).getOutcome())
@@ -323,8 +326,7 @@ final class SyncMarksTest {
         ApplyFixture after = new ApplyFixture(directory.resolve("after"), neverHeld)) {
       List<ApplyFixture.Feed> feeds = new ArrayList<>();
       for (ApplyFixture each : List.of(before, after)) {
-        var unused =
-            each.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS - (each == before ? 1 : 0)));
+        each.replayAt(LevelRules.LEVEL_OF_MARKS - (each == before ? 1 : 0));
         feeds.addAll(
             List.of(each.feed("kea", "a"), each.feed("kea", "b"), each.feed("other", "a")));
       }

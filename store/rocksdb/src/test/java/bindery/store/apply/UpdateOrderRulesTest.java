@@ -9,10 +9,10 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
+import bindery.store.StoreView;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import java.nio.file.Path;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
@@ -219,7 +219,9 @@ class UpdateOrderRulesTest {
   @Test
   void copy_storedCltInFuture_isStillStale() {
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
-    assertThat(partner.send(alice(ApplyFixture.NOW - 5).put(LEASE).copy())).isEqualTo(STALE);
+    assertThat(partner.send(alice(ApplyFixture.NOW - 5).put(LEASE).copy()))
+        .isEqualTo(
+            STALE.toBuilder().setNewerCltt(ApplyFixture.START + ApplyFixture.NOW + 500).build());
     assertThat(clt()).isEqualTo(storeTime(ApplyFixture.NOW + 500));
   }
 
@@ -233,7 +235,6 @@ class UpdateOrderRulesTest {
   // An end carries the CLT of its grant, and an HA pair can bring an old lease back.
   @Test
   void oldExchange_otherLeaseInFuture_keepsCltOfBinding() {
-    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
     assertThat(feed.send(alice(ApplyFixture.NOW - 60).put(OTHER))).isEqualTo(ACCEPTED);
     assertBindingClt(ApplyFixture.NOW + 500);
@@ -245,7 +246,6 @@ class UpdateOrderRulesTest {
 
   @Test
   void oldExchange_withoutLeases_keepsCltOfBinding() {
-    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
     assertThat(feed.send(alice(ApplyFixture.NOW - 60).link("edge-1"))).isEqualTo(ACCEPTED);
     assertBindingClt(ApplyFixture.NOW + 500);
@@ -253,7 +253,6 @@ class UpdateOrderRulesTest {
 
   @Test
   void oldExchange_replacesLeaseInFuture_setsCltOfBindingBack() {
-    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
     feed.send(alice(ApplyFixture.NOW - 60).put(LEASE));
     assertBindingClt(ApplyFixture.NOW - 60);
@@ -261,7 +260,7 @@ class UpdateOrderRulesTest {
 
   @Test
   void oldExchange_otherLeaseInFutureAtLevel6_setsCltOfBindingBack() {
-    IntStream.rangeClosed(2, 6).forEach(level -> store.apply(ApplyFixture.level(level)));
+    store.replayAt(6);
     feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
     feed.send(alice(ApplyFixture.NOW - 60).put(OTHER));
     assertBindingClt(ApplyFixture.NOW - 60);
@@ -273,7 +272,6 @@ class UpdateOrderRulesTest {
 
   @Test
   void copy_olderThanLeaseOfItsSource_reportsStoredClt() {
-    IntStream.rangeClosed(2, 7).forEach(level -> store.apply(ApplyFixture.level(level)));
     feed.send(alice(20).put(LEASE));
     assertThat(partner.send(alice(10).put(LEASE).copy()).getNewerCltt())
         .isEqualTo(DhcpTime.toUnixSeconds(storeTime(20)));
@@ -352,12 +350,28 @@ class UpdateOrderRulesTest {
   }
 
   @Test
-  void put_sourceClockAhead_doesNotExtendLifetime() {
+  void level6_put_sourceClockAhead_doesNotExtendLifetime() {
+    store.replayAt(6);
     feed.send(
         ExchangeBuilder.of(StoreSamples.client(1), ApplyFixture.NOW + 5_000).put(LEASE, 50, 100));
     LeaseRecord stored = store.lease(link, StoreSamples.client(1), LEASE);
     assertThat(stored.granted()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 5_000));
     assertThat(stored.preferredEnd()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 50));
     assertThat(stored.validEnd()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 100));
+  }
+
+  @Test
+  void put_sourceClockAhead_keepsTheServersTimes_andExpiresByItsClock() {
+    long serverTime = ApplyFixture.NOW + 5_000;
+    feed.sendWithClock(alice(serverTime).put(LEASE, 50, 100).item(), serverTime);
+
+    LeaseRecord stored = store.lease(link, ALICE, LEASE);
+    assertThat(stored.validEnd()).isEqualTo(storeTime(serverTime + 100));
+    try (StoreView view = store.view()) {
+      assertThat(
+              view.clocks().toClusterTime(store.bindingOf(LEASE).orElseThrow()).leases().values())
+          .extracting(LeaseRecord::validEnd)
+          .containsExactly(storeTime(ApplyFixture.NOW + 100));
+    }
   }
 }

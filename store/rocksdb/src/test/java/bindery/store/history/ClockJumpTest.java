@@ -1,5 +1,6 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
 import static bindery.store.apply.ApplyFixture.storeTime;
@@ -24,6 +25,9 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what the store does when the leader's timestamps jump, and when updates were lost. */
 final class ClockJumpTest extends TimelineTestBase {
@@ -61,7 +65,7 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void briefJump_destroysNothing_andIsUndone() {
+  void level6_briefJump_destroysNothing_andIsUndone() {
     ApplyFixture.Feed kea = startWithLease(6);
     confirm(kea, 0, 20);
     purgeAt(YEAR);
@@ -87,7 +91,7 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void outageOfDays_expiresLeasesOnceASourceConfirmsIt_andPurgesThemADayLater() {
+  void level6_outageOfDays_expiresLeasesOnceASourceConfirmsIt_andPurgesThemADayLater() {
     ApplyFixture.Feed kea = startWithLease(6);
     heartbeat(kea, 3 * DAY, 3 * DAY);
     assertThat(read(StoreView::silentSince)).isEmpty();
@@ -104,9 +108,10 @@ final class ClockJumpTest extends TimelineTestBase {
     assertThat(cluster.binding(0, X)).isEmpty();
   }
 
-  @Test
-  void jumpThatTheSourceShared_isUndoneWhenItsClockIsBackToo() {
-    ApplyFixture.Feed kea = startWithLease(6);
+  @ParameterizedTest
+  @ValueSource(ints = {6, LEVEL_SUPPORTED})
+  void jumpThatTheSourceShared_isUndoneWhenItsClockIsBackToo(int level) {
+    ApplyFixture.Feed kea = startWithLease(level);
     heartbeat(kea, YEAR, YEAR);
     send(kea, YEAR, at(YEAR, Y).put(P, 100, 100).item());
 
@@ -118,8 +123,8 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_briefJump_destroysNothing_andIsUndone() {
-    ApplyFixture.Feed kea = startWithLease(7);
+  void briefJump_destroysNothing_andIsUndone() {
+    ApplyFixture.Feed kea = startWithLease(LEVEL_SUPPORTED);
     heartbeat(kea, 20, 20);
     confirm(kea, 0, 20);
 
@@ -139,8 +144,8 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_outageWithASlowServer_isNoJump_andIsPurgedADayLater() {
-    ApplyFixture.Feed kea = startWithLease(7);
+  void outageWithASlowServer_isNoJump_andIsPurgedADayLater() {
+    ApplyFixture.Feed kea = startWithLease(LEVEL_SUPPORTED);
     heartbeat(kea, 20, 20 - 360);
 
     heartbeat(kea, 3 * DAY, 3 * DAY - 360);
@@ -156,8 +161,8 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_allClocksSetBack_makesTheRepeatedTimeUnknown() {
-    ApplyFixture.Feed kea = startWithLease(7);
+  void allClocksSetBack_makesTheRepeatedTimeUnknown() {
+    ApplyFixture.Feed kea = startWithLease(LEVEL_SUPPORTED);
     for (long time = 40; time <= 600; time += 40) {
       heartbeat(kea, time, time);
     }
@@ -172,8 +177,8 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_outage_keepsTheHash() {
-    ApplyFixture.Feed kea = startWithLease(7);
+  void outage_keepsTheHash() {
+    ApplyFixture.Feed kea = startWithLease(LEVEL_SUPPORTED);
     heartbeat(kea, 20, 20);
     heartbeat(kea, 25, 26);
     Bytes before = read(view -> StoreDigest.read(view, () -> false).hash());
@@ -185,7 +190,7 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_serverAheadAtTheUpgrade_shortensNoOlderLeaseTwice() {
+  void serverAheadAtTheUpgradeToLevel7_shortensNoOlderLeaseTwice() {
     ApplyFixture.Feed kea = start(6);
     heartbeat(kea, 10, 3_610);
     send(kea, 10, at(3_610, X).put(P, 600, 600).item());
@@ -198,8 +203,8 @@ final class ClockJumpTest extends TimelineTestBase {
   }
 
   @Test
-  void level7_serverAhead_endsThePeriodByItsClock() {
-    ApplyFixture.Feed kea = start(7);
+  void serverAhead_endsThePeriodByItsClock() {
+    ApplyFixture.Feed kea = start();
     heartbeat(kea, 10, 3_610);
 
     send(kea, 10, at(3_610, X).put(P, 20, 20).item());
@@ -210,7 +215,7 @@ final class ClockJumpTest extends TimelineTestBase {
 
   @Test
   void serverStepsAhead_leavesTheEndOfAnEarlierGrantUnknown() {
-    ApplyFixture.Feed kea = startWithLease(7);
+    ApplyFixture.Feed kea = startWithLease(LEVEL_SUPPORTED);
     heartbeat(kea, 20, 20);
     confirm(kea, 0, 30);
 
@@ -220,20 +225,23 @@ final class ClockJumpTest extends TimelineTestBase {
     assertThat(unknown(15, 25)).containsExactly("END_UNKNOWN 15..25");
   }
 
-  @Test
-  void clocksBehind_leaveClusterTimeWhereItIs() {
-    ApplyFixture.Feed kea = startWithLease(6);
+  @ParameterizedTest
+  @CsvSource({"6, 10", LEVEL_SUPPORTED + ", -1800"})
+  void clocksBehind_setClusterTimeBackOnlyIfTheServerAgrees_fromLevel7(int level, long expected) {
+    ApplyFixture.Feed kea = startWithLease(level);
 
     heartbeat(kea, -2 * 3_600, 10);
+    assertThat(clusterTime()).isEqualTo(10);
     heartbeat(kea, -1_800, -1_800);
     heartbeat(kea, 600 - START - NOW, 600 - START - NOW);
 
-    assertThat(clusterTime()).isEqualTo(10);
+    assertThat(clusterTime()).isEqualTo(expected);
   }
 
-  @Test
-  void sourceWithAWrongClock_doesNotContradictAnOutage() {
-    heartbeat(startWithLease(6), 3 * DAY, 600 - START - NOW);
+  @ParameterizedTest
+  @ValueSource(ints = {6, LEVEL_SUPPORTED})
+  void sourceWithAWrongClock_doesNotContradictAnOutage(int level) {
+    heartbeat(startWithLease(level), 3 * DAY, 600 - START - NOW);
 
     assertThat(read(StoreView::isTimeContradicted)).isFalse();
   }
@@ -261,9 +269,10 @@ final class ClockJumpTest extends TimelineTestBase {
     assertThat(unknown(45, 45)).isEmpty();
   }
 
-  @Test
-  void forcedResync_endsTheSessionsOnce() {
-    ApplyFixture.Feed kea = startWithLease(6);
+  @ParameterizedTest
+  @ValueSource(ints = {6, LEVEL_SUPPORTED})
+  void forcedResync_endsTheSessionsOnce(int level) {
+    ApplyFixture.Feed kea = startWithLease(level);
     Command.Builder force =
         Command.newBuilder()
             .setForceResync(

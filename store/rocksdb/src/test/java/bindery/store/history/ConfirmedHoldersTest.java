@@ -6,7 +6,6 @@ import bindery.log.v1.Command;
 import bindery.log.v1.RemoveSource;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,7 +17,7 @@ final class ConfirmedHoldersTest extends TimelineTestBase {
 
   ConfirmedHoldersTest(@TempDir Path directory) {
     super(directory);
-    kea = start(LevelRules.LEVEL_OF_DOUBT);
+    kea = start();
     send(kea, 10, at(10, X).put(P, 50, 50).item());
     confirm(kea, 0, 20);
     other = cluster.feed("other", "one");

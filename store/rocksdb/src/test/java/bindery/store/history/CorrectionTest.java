@@ -11,7 +11,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +24,7 @@ final class CorrectionTest extends TimelineTestBase {
 
   CorrectionTest(@TempDir Path directory) {
     super(directory);
-    kea = start(LevelRules.LEVEL_OF_DOUBT);
+    kea = start();
     send(kea, 100, granted().item());
     confirm(kea, 0, 200);
   }

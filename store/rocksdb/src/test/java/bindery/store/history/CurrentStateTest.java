@@ -10,7 +10,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +22,7 @@ final class CurrentStateTest extends TimelineTestBase {
 
   CurrentStateTest(@TempDir Path directory) {
     super(directory);
-    kea = start(LevelRules.LEVEL_OF_SERVER_ORDER);
+    kea = start();
     send(kea, 100, granted().item());
     confirm(kea, 0, 200);
   }

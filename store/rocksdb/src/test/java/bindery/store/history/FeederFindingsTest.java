@@ -47,7 +47,7 @@ final class FeederFindingsTest extends TimelineTestBase {
 
   @Test
   void report_needsTheLevelAndAKnownFeeder() {
-    var unused = start();
+    var unused = start(6);
     assertThat(report("one", true).getCode()).isEqualTo(Refusal.Code.NOT_SUPPORTED);
     var unused1 = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
     assertThat(report("two", true).getCode()).isEqualTo(Refusal.Code.NOT_FOUND);
@@ -55,7 +55,7 @@ final class FeederFindingsTest extends TimelineTestBase {
 
   @Test
   void missedUpdates_makeHistoryUnknownDespiteConfirmations() {
-    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_SERVER_ORDER);
+    ApplyFixture.Feed kea = start();
     confirm(kea, 0, 100);
     assertThat(report("one", true).getMessage()).isEmpty();
     confirm(kea, 0, 300);

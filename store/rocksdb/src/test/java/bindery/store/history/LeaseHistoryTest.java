@@ -1,5 +1,6 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
 import static bindery.store.apply.ApplyFixture.storeTime;
@@ -76,7 +77,7 @@ final class LeaseHistoryTest {
 
   /** Bootstraps a cluster at that level, in which X gets P on link 1 behind EAST. */
   private ApplyFixture.Feed start(int level) {
-    var unused = cluster.apply(ApplyFixture.level(level));
+    cluster.replayAt(level);
     assertThat(cluster.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
     assertThat(cluster.addLink("two", "2001:db8:2::/64")).isEqualTo(2);
     ApplyFixture.Feed kea = cluster.feed("kea", "one");
@@ -138,7 +139,7 @@ final class LeaseHistoryTest {
 
   @Test
   void renewalInPlace_writesNoRecord_andKeepsTheStartOfThePeriod() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
 
     var unused = kea.send(at(10, X, 1, EAST).put(P));
     assertThat(periods(0)).isEmpty();
@@ -150,13 +151,13 @@ final class LeaseHistoryTest {
 
   @Test
   void move_toAnotherLink_endsThePeriodOnTheFirst() {
-    var unused = start(4).send(at(10, X, 2, EAST).put(P));
+    var unused = start(LEVEL_SUPPORTED).send(at(10, X, 2, EAST).put(P));
 
     assertThat(periods(0)).containsExactly(new Period(P, X, 1, EAST, 0, 10, Reason.MOVED));
   }
 
   @Test
-  void move_toAnotherRelay_endsThePeriodsOfAllEarlierLeasesWithTheOldRelayData() {
+  void level4_move_toAnotherRelay_endsThePeriodsOfAllEarlierLeasesWithTheOldRelayData() {
     ApplyFixture.Feed kea = start(4);
 
     var unused = kea.send(at(10, X, 1, WEST).put(Q));
@@ -173,8 +174,17 @@ final class LeaseHistoryTest {
   }
 
   @Test
+  void put_behindAnotherRelay_endsOnlyThePeriodOfItsOwnLease() {
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    var unused = kea.send(at(10, X, 1, WEST).put(Q));
+    var unused1 = kea.send(at(20, X, 1, WEST).put(P));
+
+    assertThat(periods(0)).containsExactly(new Period(P, X, 1, EAST, 0, 20, Reason.MOVED));
+  }
+
+  @Test
   void reassignments_withinOneEntry_recordEveryHolder() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
 
     var unused =
         cluster.group(
@@ -188,7 +198,7 @@ final class LeaseHistoryTest {
 
   @Test
   void expiredLease_thatIsGrantedAgain_endedAtItsExpiry() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
 
     var unused = kea.send(at(10, X, 1, EAST).put(P, 5, 5));
     var unused1 = kea.send(at(100, X, 1, EAST).put(P, 5, 5));
@@ -202,7 +212,7 @@ final class LeaseHistoryTest {
 
   @Test
   void lateUpdate_thatHasAlreadyExpired_endsThePeriodOnce() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
     ExchangeBuilder late = at(10, X, 1, EAST).put(P, 5, 5);
 
     cluster.setNow(NOW + 100);
@@ -215,7 +225,7 @@ final class LeaseHistoryTest {
 
   @Test
   void linkChange_recordsTheFormerLinkAndTheRehomedLease() {
-    var unused = start(4);
+    var unused = start(LEVEL_SUPPORTED);
 
     cluster.setNow(NOW + 10);
     var unused1 = cluster.putLink(ApplyFixture.link("one", "2001:db8:1:0:8000::/65"));
@@ -227,7 +237,7 @@ final class LeaseHistoryTest {
 
   @Test
   void sweep_recordsWhatTheResyncOmitted() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
 
     cluster.setNow(NOW + 10);
     var unused = kea.send(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
@@ -252,7 +262,7 @@ final class LeaseHistoryTest {
 
   @Test
   void sourceRemoval_recordsItsLeases_andResetsRelayIdsOnlyWithTheLastOne() {
-    var unused = start(4);
+    var unused = start(LEVEL_SUPPORTED);
     var unused1 = cluster.feed("trial", "one").send(at(5, Y, 2, WEST).put(Q));
 
     cluster.setNow(NOW + 10);
@@ -321,7 +331,7 @@ final class LeaseHistoryTest {
 
   @Test
   void purge_removesOldRecords_andALongerRetentionDoesNotCoverThemAgain() {
-    ApplyFixture.Feed kea = start(4);
+    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
     var unused = kea.send(at(10, X, 2, EAST).put(P));
     var unused1 = kea.send(at(1_000, X, 1, EAST).put(P));
 
@@ -362,7 +372,7 @@ final class LeaseHistoryTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void verify_findsAMissingRecordOrIndexRow(int row) {
-    var unused = start(4).send(at(10, X, 2, EAST).put(P));
+    var unused = start(LEVEL_SUPPORTED).send(at(10, X, 2, EAST).put(P));
     Bytes hash = cluster.verify().contentHash();
     try (StoreView view = cluster.view()) {
       assertThat(StoreDigest.read(view, () -> false).hash()).isEqualTo(hash);
@@ -387,7 +397,7 @@ final class LeaseHistoryTest {
   // The old cluster may have granted and ended leases after the snapshot.
   @Test
   void restore_leavesAGapUntilTheFirstEntryOfTheNewCluster() {
-    var unused = start(4);
+    var unused = start(LEVEL_SUPPORTED);
     var unused1 =
         cluster.apply(
             Command.newBuilder()

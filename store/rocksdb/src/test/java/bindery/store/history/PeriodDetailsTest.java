@@ -1,10 +1,10 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Item;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;
@@ -43,7 +43,7 @@ final class PeriodDetailsTest extends TimelineTestBase {
     "fe80::1,'',old"
   })
   void changedDetails_leaveThePastAsItWas(String peer, String mac, String hostname) {
-    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_SERVER_ORDER);
+    ApplyFixture.Feed kea = start();
     send(kea, 10, grant(10, "fe80::1", "02005e0053b1", "old"));
     send(kea, 20, grant(20, peer, mac, hostname));
     send(kea, 30, grant(30, peer, mac, hostname));
@@ -55,7 +55,7 @@ final class PeriodDetailsTest extends TimelineTestBase {
 
   @Test
   void level6_keepsItsPeriodAndHardwareAddress() {
-    ApplyFixture.Feed kea = start();
+    ApplyFixture.Feed kea = start(6);
     send(kea, 10, grant(10, "fe80::1", "02005e0053b1", "old"));
     send(kea, 20, grant(20, "fe80::1", "", "new"));
 
@@ -63,7 +63,7 @@ final class PeriodDetailsTest extends TimelineTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"6,MOVED,RELEASED", "7,UPDATED,ENDED"})
+  @CsvSource({"6,MOVED,RELEASED", "7,UPDATED,ENDED", LEVEL_SUPPORTED + ",UPDATED,ENDED"})
   void firstRelayDataAndAssumedRelease_areNeutralFromLevel7(
       int level, String first, String second) {
     ApplyFixture.Feed kea = start(level);

@@ -1,5 +1,6 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,9 +23,9 @@ final class ReportedExpiryTest extends TimelineTestBase {
 
   @ParameterizedTest
   @CsvSource({
-    "8, 7200, EXPIRED, true",
-    "8, 7200, RELEASED, false",
-    "8, 0, EXPIRED, false",
+    LEVEL_SUPPORTED + ", 7200, EXPIRED, true",
+    LEVEL_SUPPORTED + ", 7200, RELEASED, false",
+    LEVEL_SUPPORTED + ", 0, EXPIRED, false",
     "7, 0, EXPIRED, false",
     "7, 7200, EXPIRED, false"
   })
@@ -40,7 +41,12 @@ final class ReportedExpiryTest extends TimelineTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"8, -2000, false", "8, -100, true", "8, 10, true", "7, -2000, true"})
+  @CsvSource({
+    LEVEL_SUPPORTED + ", -2000, false",
+    LEVEL_SUPPORTED + ", -100, true",
+    LEVEL_SUPPORTED + ", 10, true",
+    "7, -2000, true"
+  })
   void copy_fromServerThatIsAhead_preventsSweepUnlessExpiredByBothClocks(
       int level, long granted, boolean isKept) {
     ApplyFixture.Feed kea = start(level);
@@ -55,7 +61,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
   @ParameterizedTest
   @CsvSource({"10, false", "20, true", "-2000, true"})
   void expiry_ofAChangedGrantOrWithoutAClock_endsTheLease(long cltt, boolean reportsClock) {
-    ApplyFixture.Feed kea = start(8);
+    ApplyFixture.Feed kea = start();
     send(kea, 20, at(10, X).put(P, 1_000, 1_000).item());
     if (reportsClock) {
       assertThat(kea.sendWithClock(alive(0), NOW + 20).hasRefusal()).isFalse();
@@ -69,7 +75,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
   @ParameterizedTest
   @CsvSource({"1, 0", "30, 30"})
   void resync_withEarlyExpiries_removesLeasesOnlyWithinTheSweepLimit(int count, int kept) {
-    ApplyFixture.Feed kea = start(8);
+    ApplyFixture.Feed kea = start();
     ExchangeBuilder grants = at(10, X);
     ExchangeBuilder expiries = at(10, X).current();
     for (int i = 1; i <= count; i++) {

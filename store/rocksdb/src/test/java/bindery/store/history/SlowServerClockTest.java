@@ -7,7 +7,6 @@ import bindery.log.v1.Settings;
 import bindery.store.DifferingLeases;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -21,7 +20,7 @@ final class SlowServerClockTest extends TimelineTestBase {
 
   SlowServerClockTest(@TempDir Path directory) {
     super(directory);
-    kea = start(LevelRules.LEVEL_OF_SERVER_ORDER);
+    kea = start();
     heartbeat(10);
     send(kea, 10, at(10 - BEHIND, X).put(P, 100, 100).item());
   }

@@ -43,7 +43,6 @@ final class SourceCoverageTest extends TimelineTestBase {
 
   @Test
   void neverFed_isUnknown() {
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
     tick(10);
 
     assertThat(unknown(1, 10)).containsExactly("NO_SOURCE 1..10");
@@ -51,7 +50,6 @@ final class SourceCoverageTest extends TimelineTestBase {
 
   @Test
   void imports_proveNothingAboutTheTimeBetweenThem() {
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
     for (int run = 0; run <= 3; run++) {
       resync(cluster.feed("kea", "run" + run), run * 300L);
     }
@@ -133,7 +131,6 @@ final class SourceCoverageTest extends TimelineTestBase {
 
   @Test
   void heartbeats_confirmOnlyWithoutSilenceOrResyncBetweenThem() {
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
     cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
     ApplyFixture.Feed json = cluster.feed("json", "one");
     resync(json, 0);

@@ -1,5 +1,6 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
@@ -17,6 +18,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whom a timeline lists, and when their periods end. */
 final class TimelineReaderTest extends TimelineTestBase {
@@ -261,9 +264,10 @@ final class TimelineReaderTest extends TimelineTestBase {
     purgeAt(2 * DAY);
   }
 
-  @Test
-  void serverClockBehind_isCorrected() {
-    ApplyFixture.Feed kea = start();
+  @ParameterizedTest
+  @CsvSource({"6, 1120", LEVEL_SUPPORTED + ", 1150"})
+  void serverClockBehind_isCorrected(int level, long expiry) {
+    ApplyFixture.Feed kea = start(level);
     for (long time : new long[] {100, 150}) {
       cluster.setNow(NOW + time);
       Item grant = at(time - 30, time == 100 ? X : Y).put(P, 1_000, 1_000).item();
@@ -274,7 +278,7 @@ final class TimelineReaderTest extends TimelineTestBase {
     }
 
     assertThat(periods(1, 150))
-        .containsExactly("X 100..150 REASSIGNED", "Y 150..1120 REASON_UNSPECIFIED");
+        .containsExactly("X 100..150 REASSIGNED", "Y 150.." + expiry + " REASON_UNSPECIFIED");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package bindery.store.history;
 
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -52,7 +53,7 @@ abstract class TimelineTestBase {
 
   /** Bootstraps a cluster whose source is fed and covered from time 0. */
   ApplyFixture.Feed start(int level) {
-    var unused = cluster.apply(ApplyFixture.level(level));
+    cluster.replayAt(level);
     ApplyFixture.Feed kea = cluster.feed("kea", "one");
     resync(kea, 0);
     if (level >= LevelRules.LEVEL_OF_COVERAGE) {
@@ -62,7 +63,7 @@ abstract class TimelineTestBase {
   }
 
   ApplyFixture.Feed start() {
-    return start(LevelRules.LEVEL_OF_COVERAGE);
+    return start(LEVEL_SUPPORTED);
   }
 
   void resync(ApplyFixture.Feed feed, long time, ExchangeBuilder... exchanges) {

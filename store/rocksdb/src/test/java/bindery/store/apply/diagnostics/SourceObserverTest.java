@@ -141,7 +141,6 @@ final class SourceObserverTest {
 
   @Test
   void misplaced_subnetsRenumbered_namesBothLinks() {
-    store.apply(ApplyFixture.level(2));
     store.putLink(
         ApplyFixture.link("edge-1", "2001:db8:1::/64").addSubnets(ApplyFixture.subnet("kea", 1)));
     store.putLink(
