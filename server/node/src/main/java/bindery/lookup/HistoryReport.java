@@ -259,6 +259,7 @@ final class HistoryReport {
     if (!period.source().isEmpty()) {
       formatted.addSources(period.source());
     }
+    formatted.addAllSources(period.otherSources());
     if (period.until() != Long.MAX_VALUE) {
       formatted.setUntil(DhcpTime.toUnixSeconds(period.until()));
     }

@@ -6,19 +6,26 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
  * Removes from the gaps of each source the times in which another source knows the holder.
  *
- * <p>The gaps of the holder's own source remain, so the holder is certain exactly while that source
- * has confirmed it. Times are seconds since 2000. Serves one lookup.
+ * <p>The gaps of the holder's own sources remain, because the feeder of a stopped server still
+ * confirms. Of several sources, each counts from the start of its first long-running feeder until
+ * one lifetime after its last contact. The oldest also counts before that, and afterwards while no
+ * other one does.
+ *
+ * <p>Times are seconds since 2000. Serves one lookup.
  */
 final class ConfirmedHolders {
   private final List<Period> periods;
   private final Predicate<Period> isConclusive;
   private final Function<String, List<Unknown>> absences;
+  private final Function<String, SourceActivity> activity;
+  private final Map<String, SourceActivity> activityBySource = new HashMap<>();
   private final Map<Period, Boolean> conclusive = new HashMap<>();
   private final Map<String, List<Unknown>> absencesBySource = new HashMap<>();
   private final Map<String, List<Unknown>> irrelevantBySource = new HashMap<>();
@@ -34,10 +41,12 @@ final class ConfirmedHolders {
   ConfirmedHolders(
       List<Period> periods,
       Predicate<Period> isConclusive,
-      Function<String, List<Unknown>> absences) {
+      Function<String, List<Unknown>> absences,
+      Function<String, SourceActivity> activity) {
     this.periods = periods;
     this.isConclusive = isConclusive;
     this.absences = absences;
+    this.activity = activity;
   }
 
   /** Returns the parts of a gap that leave the answer in doubt. */
@@ -54,10 +63,11 @@ final class ConfirmedHolders {
       // Only the times of these intervals are used.
       Unknown time = new Unknown(Unknown.Reason.SOURCE_GAP, source, period.since(), period.until());
       if (period.source().isEmpty()
-          || period.source().equals(source)
+          || (period.source().equals(source) && period.otherSources().isEmpty())
           || !conclusive.computeIfAbsent(period, isConclusive::test)) {
         needed.add(time);
       } else {
+        needed.addAll(timesThatNeed(source, period, time));
         heldElsewhere.addAll(
             subtract(
                 time,
@@ -69,6 +79,32 @@ final class ConfirmedHolders {
     return Unknown.merge(heldElsewhere).stream()
         .flatMap(time -> subtract(time, merged).stream())
         .toList();
+  }
+
+  /** Returns the parts of a period's time that this source must have confirmed. */
+  private List<Unknown> timesThatNeed(String source, Period period, Unknown time) {
+    if (!period.source().equals(source)) {
+      return period.otherSources().contains(source)
+          ? whileHeldBy(source, period, time).stream().toList()
+          : List.of();
+    }
+    long heldUntil = activityOf(source).holdsUntil(period.lifetime());
+    List<Unknown> takenOver = new ArrayList<>();
+    for (String other : period.otherSources()) {
+      whileHeldBy(other, period, time)
+          .flatMap(held -> held.within(heldUntil + 1, Long.MAX_VALUE))
+          .ifPresent(takenOver::add);
+    }
+    return subtract(time, Unknown.merge(takenOver));
+  }
+
+  private Optional<Unknown> whileHeldBy(String source, Period period, Unknown time) {
+    SourceActivity active = activityOf(source);
+    return time.within(active.followedFrom(), active.holdsUntil(period.lifetime()));
+  }
+
+  private SourceActivity activityOf(String source) {
+    return activityBySource.computeIfAbsent(source, activity);
   }
 
   /** Returns the parts of an interval outside others, which must be sorted and must not overlap. */

@@ -19,6 +19,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
+import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.MetaKey;
 import bindery.store.row.SourceClocks;
@@ -41,6 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Times are seconds since 2000. Used by the apply thread only.
  */
 public final class HistoryWriter {
+  private static final long INFINITE_LIFETIME = 0xffff_ffffL;
+
   private final RowReader reader;
   private final long now;
   private final LevelRules rules;
@@ -122,6 +125,36 @@ public final class HistoryWriter {
     if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
     }
+    if (rules.recordsAllSources() && lease.holders().size() > 1) {
+      period.addAllOtherSources(otherSources(lease)).setLifetime(lifetime(lease));
+    }
+  }
+
+  static List<Integer> otherSources(LeaseRecord lease) {
+    return lease.holders().stream().skip(1).map(HoldingSource::source).toList();
+  }
+
+  static long lifetime(LeaseRecord lease) {
+    return lease.validEnd() == Long.MAX_VALUE
+        ? INFINITE_LIFETIME
+        : Math.max(0, lease.validEnd() - lease.granted());
+  }
+
+  /**
+   * Returns the lease with only these of its sources. Its period ends, as a change of its own,
+   * because the gaps of the other sources still count for the past.
+   */
+  public LeaseRecord keepSources(
+      BindingRecord binding, LeaseRecord lease, List<HoldingSource> remaining) {
+    LeaseRecord kept = lease.withHolders(remaining);
+    if (!rules.recordsAllSources()) {
+      return kept;
+    }
+    endPeriod(binding, lease, now, lease.cltt(), LeasePeriod.Reason.UPDATED);
+    finishChange();
+    // A late renewal of an expired lease must continue where the record ends.
+    long end = Math.min(now, clocks.get().toClusterTime(lease).validEnd());
+    return startPeriod(kept, Math.max(end, periodStart(lease)));
   }
 
   /** Returns the start of a stored lease's period. */

@@ -58,7 +58,9 @@ public record LeaseTimeline(
    *
    * @param relayData the data of OPTION_LQ_RELAY_DATA from the last relayed exchange; empty if
    *     there was none
-   * @param source empty if it was not recorded
+   * @param source the oldest source that held the lease; empty if it was not recorded
+   * @param otherSources the others; ended periods have them from level 9 on
+   * @param lifetime the last valid lifetime in seconds; known only if there are other sources
    * @param since the first exchange that the cluster knows; the client may have had the lease
    *     earlier
    * @param until the expiry if the lease is still held; {@link Long#MAX_VALUE} for never
@@ -76,6 +78,8 @@ public record LeaseTimeline(
       Bytes hardwareAddress,
       String hostname,
       String source,
+      List<String> otherSources,
+      long lifetime,
       long since,
       long until,
       long cltt,
@@ -86,6 +90,7 @@ public record LeaseTimeline(
     public Period {
       relayIds = List.copyOf(relayIds);
       remoteIds = List.copyOf(remoteIds);
+      otherSources = List.copyOf(otherSources);
     }
 
     /** Returns true if this period continues an earlier one of its client, but has its start. */
@@ -107,6 +112,8 @@ public record LeaseTimeline(
           hardwareAddress,
           hostname,
           source,
+          otherSources,
+          lifetime,
           start,
           until,
           cltt,

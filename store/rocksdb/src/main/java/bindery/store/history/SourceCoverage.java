@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Only the sources that can serve the address count: those with a subnet or a lease on its
  * links. An address outside all links, or a subscriber, has a link only while it has a lease; at
  * other times all sources count. A time is known if none of them has a gap then, and one of them
- * existed. While there is a holder, only its own source counts ({@link ConfirmedHolders}). Times
+ * existed. While there is a holder, only its own sources count ({@link ConfirmedHolders}). Times
  * are seconds since 2000. Serves one lookup.
  */
 final class SourceCoverage {
@@ -68,7 +68,8 @@ final class SourceCoverage {
    */
   List<Unknown> unknownTimes(
       @Nullable Ipv6Prefix target, List<Period> periods, Predicate<Period> isConclusive) {
-    ConfirmedHolders holders = new ConfirmedHolders(periods, isConclusive, this::absences);
+    ConfirmedHolders holders =
+        new ConfirmedHolders(periods, isConclusive, this::absences, this::activity);
     List<Link> links = reader.topology().links();
     if (target != null
         && links.stream()
@@ -208,6 +209,12 @@ final class SourceCoverage {
     return absences;
   }
 
+  private SourceActivity activity(String name) {
+    return SourceActivity.of(
+        sources.stream().filter(source -> source.getName().equals(name)).findAny().orElse(null),
+        gaps.stream().filter(gap -> gap.getSource().equals(name)).toList());
+  }
+
   private static List<Unknown> intersect(List<Unknown> one, List<Unknown> other) {
     List<Unknown> both = new ArrayList<>();
     for (Unknown first : one) {
@@ -251,5 +258,10 @@ final class SourceCoverage {
   /** Returns the name of a source, even a removed one; empty if it is not recorded. */
   String name(int id) {
     return names.getOrDefault(id, "");
+  }
+
+  /** Returns those names of these sources that are recorded. */
+  List<String> names(List<Integer> ids) {
+    return ids.stream().filter(names::containsKey).map(this::name).toList();
   }
 }

@@ -101,7 +101,12 @@ public sealed class SourceGapLog permits Level5GapLog {
   }
 
   void addRemoval(Source source) {
-    closed.add(gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId()).build());
+    SourceGap.Builder removal =
+        gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId());
+    if (MetaRowCodec.readRules(reader).recordsAllSources()) {
+      removal.setLastItem(SourceActivity.lastContactMillis(source) / 1_000);
+    }
+    closed.add(removal.build());
   }
 
   /** Returns when a source of this name was last removed; 0 if that is not recorded. */

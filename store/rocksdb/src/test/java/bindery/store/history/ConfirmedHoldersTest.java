@@ -3,12 +3,15 @@ package bindery.store.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Command;
+import bindery.log.v1.OpenSession;
 import bindery.log.v1.RemoveSource;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests when the gaps of one source put a holder of another source in doubt. */
 final class ConfirmedHoldersTest extends TimelineTestBase {
@@ -99,6 +102,93 @@ final class ConfirmedHoldersTest extends TimelineTestBase {
     resync(other, 30, at(12, Y).put(StoreSamples.prefix("3fff::/32"), 50, 50));
 
     assertThat(unknown(15, 15)).containsExactly("NO_LIVE_FEEDER 15..15 other");
+  }
+
+  /** Lets the other source take the lease over at 22, and confirm until 30. */
+  private void migrate() {
+    resync(other, 22, at(10, X).put(P, 50, 50).copy());
+    confirm(other, 22, 30);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"held", "released", "swept", "removed"})
+  void gapOfASecondHolder_countsAlthoughTheFirstConfirms(String outcome) {
+    migrate();
+    confirm(other, 40, 45);
+    switch (outcome) {
+      case "released" -> send(other, 45, at(45, X).end(P).item());
+      case "swept" -> resync(other, 45);
+      case "removed" -> remove("other");
+      default -> {}
+    }
+    confirm(kea, 0, 50);
+
+    assertThat(unknown(10, 44)).containsExactly("SOURCE_GAP 30..40 other");
+    assertThat(timeline(IN_P, 35, 35).periods().get(0).otherSources()).containsExactly("other");
+    assertThat(cluster.verify().errors()).isEmpty();
+  }
+
+  @Test
+  void secondHolderThatNeverConfirmed_countsFromTheStartOfItsFeeder() {
+    resync(other, 22, at(10, X).put(P, 50, 50).copy());
+    OpenSession.Builder open =
+        OpenSession.newBuilder().setSource("other").setFeeder("one").setEpoch(2);
+    var unused = cluster.apply(Command.newBuilder().setOpenSession(open.setLongRunning(true)));
+    confirm(kea, 0, 50);
+
+    assertThat(unknown(10, 44)).containsExactly("SOURCE_SILENT 22..44 other");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kea", "other"})
+  void retiredHolder_countsForOneLifetime_alsoAfterItsRemoval(String retired) {
+    migrate();
+    confirm(kea, 0, 30);
+    ApplyFixture.Feed running = retired.equals("kea") ? other : kea;
+    for (long time = 50; time <= 200; time += 25) {
+      send(running, time, at(time, X).put(P, 50, 50).item());
+      confirm(running, 0, time);
+    }
+    assertThat(unknown(10, 199)).containsExactly("SOURCE_SILENT 30..80 " + retired);
+
+    remove(retired);
+    confirm(running, 0, 220);
+
+    assertThat(unknown(10, 219)).containsExactly("SOURCE_GAP 30..80 " + retired);
+    assertThat(periods(10, 219))
+        .containsExactly("X 10..200 UPDATED", "X 200..250 REASON_UNSPECIFIED");
+  }
+
+  @Test
+  void retiredHolder_isNotReplacedByAnImport() {
+    for (long time = 50; time <= 200; time += 25) {
+      resync(other, time, at(time, X).put(P, 50, 50).copy());
+    }
+
+    assertThat(unknown(10, 199)).containsExactly("SOURCE_SILENT 20..199 kea");
+  }
+
+  @Test
+  void expiredLeaseThatLosesASource_isListedOnce() {
+    migrate();
+    resync(other, 70);
+
+    assertThat(periods(10, 70)).containsExactly("X 10..60 EXPIRED");
+  }
+
+  @Test
+  void level8_recordsOneSource_andNoLossOfASource() {
+    cluster.replayAt(8);
+    migrate();
+    confirm(kea, 0, 40);
+    assertThat(unknown(35, 35)).isNotEmpty();
+    resync(other, 40);
+    assertThat(hasRecords()).isFalse();
+
+    send(other, 42, at(42, X).put(P).item());
+    send(other, 45, at(45, X).end(P).item());
+
+    assertThat(timeline(IN_P, 35, 35).periods().get(0).otherSources()).isEmpty();
   }
 
   private void remove(String source) {

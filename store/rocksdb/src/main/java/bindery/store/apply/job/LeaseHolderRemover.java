@@ -51,7 +51,7 @@ final class LeaseHolderRemover {
     if (remaining.isEmpty()) {
       return end(binding, lease) + Overlay.estimateRows(binding);
     }
-    overlay.put(binding, lease.withHolders(remaining), false);
+    overlay.put(binding, overlay.history().keepSources(binding, lease, remaining), false);
     return 1 + Overlay.estimateRows(binding);
   }
 
