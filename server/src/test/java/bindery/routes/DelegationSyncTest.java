@@ -249,7 +249,7 @@ final class DelegationSyncTest {
       await().until(() -> running.sync().subscribedCount() == 1);
       long answers = fullAnswerCount();
 
-      later.at(NOW + 2 * 86_400).heartbeat();
+      later.runUntil(NOW + 2 * 86_400).heartbeat();
       first.closeFirst();
 
       await().until(() -> fullAnswerCount() > answers);

@@ -193,7 +193,7 @@ final class ActiveQueryTest {
   void expiry_isSentWhenClusterTimeReachesIt() throws IOException {
     fixture.start();
     try (RawRequestor requestor = subscribe(lqQuery(3, ANY, option(53, RELAY)))) {
-      store.at(NOW + 7_199).heartbeat();
+      store.runUntil(NOW + 7_199).heartbeat();
       store.at(NOW + 7_201).heartbeat();
 
       Message received = requestor.read();
@@ -215,7 +215,7 @@ final class ActiveQueryTest {
             Duration.ofMinutes(2));
     fixture.start();
     try (RawRequestor requestor = subscribe("")) {
-      store.at(NOW + 7_201).tick();
+      store.runUntil(NOW + 7_201).tick();
 
       Message received = requestor.read(); // after two expiry checks
 
@@ -308,7 +308,7 @@ final class ActiveQueryTest {
   @Test
   void startTime_beforeRetention_sendsDataMissingAndContinues() throws IOException {
     fixture.start();
-    store.at(NOW + 2 * 86_400).heartbeat();
+    store.runUntil(NOW + 2 * 86_400).heartbeat();
     String options = time(101, NOW + 50);
     try (RawRequestor requestor = fixture.connect().send(active(7, options))) {
       Message reply = requestor.read();

@@ -30,6 +30,7 @@ import bindery.store.BindingStore;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
+import bindery.store.model.ClusterTime;
 import bindery.store.rocks.StoreOptions;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -189,6 +190,15 @@ public final class QueryStoreFixture implements AutoCloseable {
   public QueryStoreFixture at(long unixSeconds) {
     millis = unixSeconds * 1_000;
     return this;
+  }
+
+  /** Lets the cluster run until that time. With {@link #at}, a long step counts as a clock jump. */
+  public QueryStoreFixture runUntil(long unixSeconds) {
+    while (millis + ClusterTime.STEP_MILLIS < unixSeconds * 1_000) {
+      millis += ClusterTime.STEP_MILLIS;
+      tick();
+    }
+    return at(unixSeconds);
   }
 
   Result apply(Command.Builder command) {

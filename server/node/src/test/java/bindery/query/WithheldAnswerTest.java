@@ -125,7 +125,7 @@ final class WithheldAnswerTest {
   @Test
   void leasesExpired_sourceSilent_emptyAnswerIsWithheld() {
     store.feed(exchangeWithLifetime(1_000)).heartbeat();
-    store.at(NOW + 1_500).tick();
+    store.runUntil(NOW + 1_500).tick();
 
     assertThat(everyType())
         .allSatisfy(
@@ -138,7 +138,7 @@ final class WithheldAnswerTest {
   @Test
   void leasesExpired_sourceAlive_answerIsEmpty() {
     store.feed(exchangeWithLifetime(1_000)).heartbeat();
-    store.at(NOW + 1_500).heartbeat();
+    store.runUntil(NOW + 1_500).heartbeat();
 
     assertThat(result(BY_LINK, NOW + 1_500)).isEqualTo(Result.EMPTY);
   }
@@ -159,15 +159,23 @@ final class WithheldAnswerTest {
   @Test
   void importedLeasesExpired_answerIsEmpty() {
     store.feed(exchangeWithLifetime(1_000));
-    store.at(NOW + 90_000).tick();
+    store.runUntil(NOW + 90_000).tick();
 
     assertThat(result(BY_LINK, NOW + 90_000)).isEqualTo(Result.EMPTY);
   }
 
   @Test
+  void importedLeasesExpiredByAClockJump_emptyAnswerIsWithheld() {
+    store.feed(exchangeWithLifetime(1_000));
+    store.at(NOW + 90_000).tick();
+
+    assertThat(result(BY_LINK, NOW + 90_000)).isEqualTo(Result.TERMINATED);
+  }
+
+  @Test
   void silentSource_withLiveLease_isAnswered() {
     store.feed(exchangeWithLifetime(100_000)).heartbeat();
-    store.at(NOW + 50_000).tick();
+    store.runUntil(NOW + 50_000).tick();
 
     assertThat(result(BY_LINK, NOW + 50_000)).isEqualTo(Result.ANSWERED);
   }
@@ -210,7 +218,7 @@ final class WithheldAnswerTest {
     OptionalLong since = OptionalLong.of(DhcpTime.ofUnixSeconds(NOW + 10));
     assertThat(result(answers, BY_LINK.changedWithin(since, OptionalLong.empty()), NOW + 20))
         .isEqualTo(Result.EMPTY);
-    store.at(NOW + 1_500).tick();
+    store.runUntil(NOW + 1_500).tick();
     assertWithheld(answers, BY_LINK, NOW + 1_500, WithheldReason.SILENT);
     assertWithheld(answers, everyType().get(1), NOW + 1_500, WithheldReason.RELAY_ID_NEVER_FED);
     assertWithheld(answers, everyType().get(2), NOW + 1_500, WithheldReason.REMOTE_ID_NEVER_FED);

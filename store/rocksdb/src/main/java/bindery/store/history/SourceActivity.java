@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap;
 import bindery.model.DhcpTime;
+import bindery.store.model.SourceMode;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,7 @@ record SourceActivity(long followedFrom, long lastContact, long removedAt) {
           .forEach(followed);
     }
     boolean isFollowed =
-        source.getLongRunning()
-            || source.getFollows()
+        SourceMode.isLongRunning(source)
             || source.getFeedersList().stream().anyMatch(Feeder::hasCoverage);
     return new SourceActivity(
         isFollowed ? earliest(followed) : Long.MAX_VALUE,
