@@ -87,7 +87,15 @@ final class OperateDocIT {
       for (DocCommands.Step block : DocCommands.read(DOC)) {
         assertThat(block.target())
             .as(block.commands())
-            .isIn("cluster", "systemd", "stopped", "backup", "exporter");
+            .isIn(
+                "cluster",
+                "systemd",
+                "stopped",
+                "backup",
+                "exporter",
+                "export",
+                "kea",
+                "temporary");
         if (!block.target().equals("cluster")) {
           continue;
         }

@@ -1,0 +1,40 @@
+package bindery.deploy.kea;
+
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Gives each version of Kea its leases back. The property {@code kea.leases} sets their number. */
+final class LostLeaseFileLong {
+  private static final int LEASES = Integer.getInteger("kea.leases", 100_000);
+  private static final long TIMEOUT_MINUTES = 20;
+
+  @TempDir private Path directory = Path.of("");
+
+  @Test
+  void kea3_loadsTheExport() throws Exception {
+    run(KeaVersion.SID, "kea-csv");
+  }
+
+  @Test
+  void kea26_loadsTheExport() throws Exception {
+    run(KeaVersion.TRIXIE, "kea-ha");
+  }
+
+  @Test
+  void kea22_loadsTheExport() throws Exception {
+    run(KeaVersion.BOOKWORM, "kea-csv");
+  }
+
+  private void run(KeaVersion version, String feeder) throws Exception {
+    NamespaceRunner.run(
+        LostLeaseFileRun.class,
+        TIMEOUT_MINUTES,
+        directory.toString(),
+        Path.of("..", "docs", "operate.md").toRealPath().toString(),
+        version.toString(),
+        feeder,
+        String.valueOf(LEASES));
+  }
+}
