@@ -53,14 +53,13 @@ public final class BackupCheck {
    * @param directory receives a subdirectory, which remains only after a failure
    * @param api the host and port of a node's API
    */
-  public static void run(PackagedProgram program, Path directory, String api)
-      throws IOException, InterruptedException {
+  public static void run(PackagedProgram program, Path directory, String api) throws IOException {
     Path home = Files.createTempDirectory(directory, "backup-check");
     new BackupCheck(program, home).check(api);
     DurableFiles.delete(home);
   }
 
-  private void check(String api) throws IOException, InterruptedException {
+  private void check(String api) throws IOException {
     Leases saved = save(api);
     CommandResult verified = program.run("snapshot", "verify", snapshot.toString());
     assertThat(verified.exitCode()).as(verified.out() + verified.err()).isZero();
@@ -91,7 +90,7 @@ public final class BackupCheck {
   }
 
   // A purge or a feeder can still change leases, so this repeats until none did during the save.
-  private Leases save(String api) throws IOException, InterruptedException {
+  private Leases save(String api) throws IOException {
     long start = System.nanoTime();
     Leases before = export(api);
     while (System.nanoTime() - start < TIMEOUT.toNanos()) {
@@ -112,7 +111,7 @@ public final class BackupCheck {
     return Stream.concat(Stream.of(arguments), identity).toArray(String[]::new);
   }
 
-  private Leases readRestoredNode() throws IOException, InterruptedException {
+  private Leases readRestoredNode() throws IOException {
     List<String> command = program.commandLine(forNewNode("node"));
     int port = DevClusterProcess.freeBasePort();
     String api = "127.0.0.1:" + (port + 1);
@@ -130,7 +129,18 @@ public final class BackupCheck {
     }
   }
 
-  private static Leases export(String api) throws InterruptedException {
+  // On a busy machine, the first connection of this JVM can take longer than the client waits.
+  private static Leases export(String api) {
+    return await("the export of " + api)
+        .atMost(TIMEOUT)
+        .ignoreExceptionsMatching(
+            e ->
+                e instanceof ApiException failure
+                    && failure.kind() == ApiException.Kind.UNREACHABLE)
+        .until(() -> exportOnce(api), leases -> true);
+  }
+
+  private static Leases exportOnce(String api) throws ApiException, InterruptedException {
     Leases leases = new Leases(new HashMap<>(), new HashSet<>());
     try (ServerList servers = new ServerList(List.of(HostPort.parse(api)))) {
       var unused =
@@ -141,8 +151,6 @@ public final class BackupCheck {
                       .setIncludeServerData(true)
                       .build(),
                   response -> response.getLeasesList().forEach(lease -> add(lease, leases)));
-    } catch (ApiException e) {
-      throw new AssertionError("cannot export the leases of " + api, e);
     }
     return leases;
   }

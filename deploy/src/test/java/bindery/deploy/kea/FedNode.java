@@ -136,7 +136,7 @@ final class FedNode implements AutoCloseable {
   }
 
   /** Stops the feeder and runs the {@link BackupCheck}, if this run is part of a drill. */
-  void endDrill() throws IOException, InterruptedException {
+  void endDrill() throws IOException {
     if (KeaRunParameters.CHECKS_BACKUP) {
       feeder.close();
       BackupCheck.run(program, home, api);

@@ -159,7 +159,7 @@ final class KeaTestbed implements AutoCloseable {
     }
   }
 
-  private void checkBackup() throws IOException, InterruptedException {
+  private void checkBackup() throws IOException {
     feeders.forEach(RestartableProcess::close);
     BackupCheck.run(program, directory, KeaTestbedNode.apiAddress(apiHost, 1));
   }
