@@ -416,6 +416,16 @@ final class SweepHoldTest {
     assertThat(store.bindingOf(address)).isPresent();
   }
 
+  // Kea's allocator starts again at the first address of the pool.
+  @Test
+  void prefixAroundNewGrant_withTheSameAddress_staysOnlyIfItIsOnHold() {
+    loseAllExcept(put(1, GRANTED).copy());
+    kea.send(grant(StoreSamples.prefix("3fff:1:0:10::/64"), NOW).fromKea());
+    kea.send(grant(StoreSamples.prefix("3fff:1:0:90::/64"), NOW).fromKea());
+
+    assertThat(stored()).contains(0).doesNotContain(1);
+  }
+
   /** Returns a copy of a lease as a node would propose it. The first item is always a sample. */
   private Item compared(int number) {
     Item copy = put(number, GRANTED).copy().item();
