@@ -57,7 +57,7 @@ final class CommandsKeptTest {
           fact.replaceFirst(" takes FOLDER$", " takes DIR")
               .replace("lease history #0 takes ADDRESS", "lease history #0 takes VALUE")
               .replaceFirst("( takes feeder\\|operator\\|viewer)(\\|backup)?$", "$1|relay|backup")
-              .replaceFirst("lease export \\S+ takes csv\\|json$", "$0|xlsx"));
+              .replaceFirst("(lease export \\S+ takes csv\\|json)(\\|xlsx)?$", "$1|xlsx|kea-csv"));
     }
     Set<String> retired =
         RetiredFeature.all().stream().map(RetiredFeature::fact).collect(Collectors.toSet());
