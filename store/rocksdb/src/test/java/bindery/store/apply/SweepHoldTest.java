@@ -46,7 +46,6 @@ final class SweepHoldTest {
 
   SweepHoldTest(@TempDir Path directory) {
     store = new ApplyFixture(directory, new LogEntryApplier(LIMITS, EntryLimits.STANDARD));
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_DOUBT));
     kea = store.feed("kea", "a");
     resync(kea, 0, LEASES);
   }
@@ -78,12 +77,7 @@ final class SweepHoldTest {
     store.stepAll();
   }
 
-  private void raiseLevel() {
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_HOLDS));
-  }
-
   private void loseAllExcept(ExchangeBuilder... kept) {
-    raiseLevel();
     resync(kea, 0, 0, kept);
     check();
   }
@@ -137,6 +131,7 @@ final class SweepHoldTest {
 
   @Test
   void level8_neitherChecksNorKeepsTheHold() {
+    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
     resync(kea, 0, 0);
     List<Job> before = store.jobs();
     check();
@@ -150,9 +145,10 @@ final class SweepHoldTest {
 
   @Test
   void holdOfLevel8_followsTheNewRulesAfterTheUpgrade() {
+    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
     resync(kea, 0, 0);
     kea.send(grant(AROUND_0_AND_1, NOW));
-    raiseLevel();
+    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_HOLDS));
     resync(kea, 3, LEASES, grant(AROUND_0_AND_1, NOW));
     check();
 
@@ -320,7 +316,6 @@ final class SweepHoldTest {
 
   @Test
   void grantBeforeHold_endsCoveredPrefixesOnlyOnceTheyAreOnHold() {
-    raiseLevel();
     kea.send(grant(AROUND_0_AND_1, NOW - 10));
     assertThat(stored()).hasSize(LEASES);
 
