@@ -17,8 +17,8 @@ import java.util.Set;
  * be incomplete. Times are seconds since 2000, and every range includes both of its ends. So in the
  * second in which a lease changes hands, both holders are listed.
  *
- * @param periods those that overlap the range, oldest first. Two can overlap if the end of the
- *     first was only inferred
+ * @param periods those that overlap the range, oldest first. Where two of one lease overlap, the
+ *     time is unknown
  * @param unknown limited to the range, oldest first. They can overlap the periods, but not each
  *     other
  * @param isTruncated true if the lease has more periods than one lookup reads, so that later ones
@@ -91,15 +91,6 @@ public record LeaseTimeline(
       relayIds = List.copyOf(relayIds);
       remoteIds = List.copyOf(remoteIds);
       otherSources = List.copyOf(otherSources);
-    }
-
-    /** Returns true if this period continues an earlier one of its client, but has its start. */
-    boolean repeatsStartOf(Period earlier) {
-      return since == earlier.since
-          && binding.client().equals(earlier.binding.client())
-          && (earlier.end == LeasePeriod.Reason.UPDATED
-              || earlier.end == LeasePeriod.Reason.MOVED
-              || earlier.end == LeasePeriod.Reason.EXPIRED);
     }
 
     Period withSince(long start) {

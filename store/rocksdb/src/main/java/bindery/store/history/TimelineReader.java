@@ -99,7 +99,9 @@ public final class TimelineReader {
     long first = firstRetained(from);
     long earliestEnd = earliestEnd(from);
     for (LeaseKey lease : leases) {
-      for (Period period : readPeriods(lease, earliestEnd, to)) {
+      List<Period> ofLease = PeriodOverlaps.trimRepeats(readPeriods(lease, earliestEnd, to), now);
+      doubts.addAll(PeriodOverlaps.contradictions(ofLease, filter, now));
+      for (Period period : ofLease) {
         if (!filter.test(period)) {
           continue;
         }
@@ -194,32 +196,14 @@ public final class TimelineReader {
                       period.cltt(),
                       period.relayData(),
                       period.end()))) {
-            append(found, period, to);
+            found.add(period);
             periodBytes += row.length;
           }
         }
       }
     }
-    current(lease)
-        .filter(period -> overlaps(period, from, to))
-        .ifPresent(period -> append(found, period, to));
+    current(lease).filter(period -> overlaps(period, from, to)).ifPresent(found::add);
     return found;
-  }
-
-  // Below level 9, an exchange could end a period and still leave its start in the binding.
-  private static void append(List<Period> found, Period next, long to) {
-    Period last = found.isEmpty() ? null : found.get(found.size() - 1);
-    if (last == null || !next.repeatsStartOf(last)) {
-      found.add(next);
-    } else if (next.until() < last.until()) {
-      found.set(found.size() - 1, next);
-    } else if (!isSameExpiry(last, next) && Math.min(last.until(), next.certainUntil()) <= to) {
-      found.add(next.withSince(last.until()));
-    }
-  }
-
-  private static boolean isSameExpiry(Period last, Period next) {
-    return last.end() == LeasePeriod.Reason.EXPIRED && last.until() == next.until();
   }
 
   static boolean overlaps(Period period, long from, long to) {

@@ -27,10 +27,11 @@ final class HistoryProperties {
     if (oldestRules.endsPeriodOnce()) {
       checkRecords(view);
     }
+    checkTimelines(view);
   }
 
   /** Checks that no lookup shows a period twice, or two certain holders at once. */
-  static void checkTimelines(StoreView view) {
+  private static void checkTimelines(StoreView view) {
     long now = view.clusterTime().second();
     for (LeaseKey lease : ExchangeGenerator.LEASES) {
       LeaseTimeline timeline = view.timeline(lease.prefix(), 0, now);
