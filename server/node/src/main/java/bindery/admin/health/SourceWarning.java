@@ -115,7 +115,8 @@ public record SourceWarning(
     SWEEP_HELD(
         "sweep-held",
         Leases.COMPLETE,
-        "Check whether the DHCP server has lost its leases; to approve the removal, run: bindery"
+        "Check whether the DHCP server has lost its leases (bindery lease export --output kea-csv"
+            + " writes a lease file for Kea); to approve the removal, run: bindery"
             + " source accept-sweep {source}");
 
     private final String label;
