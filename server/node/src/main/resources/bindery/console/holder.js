@@ -11,7 +11,7 @@ const ENDINGS = {
   REMOVED: "deleted by the server",
   REASSIGNED: "assigned to another client",
   MOVED: "the client moved",
-  UPDATED: "MAC, host name or relay data changed",
+  UPDATED: "MAC, host name, relay data or sources changed",
   REHOMED: "moved by a link change",
   SWEPT: "missing from a resync",
   SOURCE_REMOVED: "its source was removed",
