@@ -66,7 +66,7 @@ final class RelayKindsRun {
     return "0012%04x%s".formatted(id.length, HexFormat.of().formatHex(id));
   }
 
-  private static String byIndex(int index) {
+  static String byIndex(int index) {
     return interfaceId(ByteBuffer.allocate(4).order(ByteOrder.nativeOrder()).putInt(index).array());
   }
 

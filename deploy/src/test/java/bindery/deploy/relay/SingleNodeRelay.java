@@ -84,7 +84,8 @@ final class SingleNodeRelay implements AutoCloseable {
         .until(() -> get(15_474, "/readyz").startsWith("200"));
   }
 
-  private RestartableProcess start(List<String> command) {
+  /** Starts a process, which ends with the scenario at the latest. */
+  RestartableProcess start(List<String> command) {
     String name = "process-" + daemons.size();
     RestartableProcess daemon =
         new RestartableProcess(name, command, environment(), directory.resolve(name + ".log"));
@@ -121,6 +122,11 @@ final class SingleNodeRelay implements AutoCloseable {
   /** Runs a command of the API, such as {@code link put}. */
   void api(String arguments) {
     SystemCommands.run(program + " " + arguments + " --server " + API);
+  }
+
+  /** Starts a command of the API that keeps running, such as a feeder. */
+  RestartableProcess startApi(String arguments) {
+    return start(List.of((program + " " + arguments + " --server " + API).split(" ", -1)));
   }
 
   /** Returns standard output and error of a command of the API. */

@@ -60,5 +60,17 @@ final class VrfRun {
     var unused = relay.startRoutes("");
     relay.awaitRoutes(List.of(RED + " table 100000", PLAIN));
     assertThat(relay.output("ip -6 route show proto bgp").lines()).hasSize(2);
+
+    // The number is the index of another interface, so this route needs a probe inside the VRF.
+    relay.ip("address add fe80::4/64 dev port1-cpe nodad\n");
+    relay.feed(
+        List.of(
+            relay.put(
+                4,
+                "3fff:1:400::/56",
+                hop(0, "2001:db8:1::1", "fe80::4", RelayKindsRun.byIndex(100_012)))));
+    relay.awaitRoutes(
+        List.of(
+            RED + " table 100000", PLAIN, "3fff:1:400::/56 via fe80::4 dev port1 table 100000"));
   }
 }

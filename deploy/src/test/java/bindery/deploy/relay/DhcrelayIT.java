@@ -1,0 +1,25 @@
+package bindery.deploy.relay;
+
+import bindery.deploy.PackagedProgram;
+import bindery.deploy.fault.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Checks the routes of generated routers that run dhcrelay. {@code -Dlayouts.count=N
+ * -Dlayouts.seed=N} set the number of layouts, up to 99, and the seed of the first.
+ */
+final class DhcrelayIT {
+  @Test
+  void packets_afterAReboot_reachTheirOwnCustomer(@TempDir Path directory) throws Exception {
+    int count = Integer.getInteger("layouts.count", 2);
+    PackagedProgram.unpack(directory);
+    NamespaceRunner.run(
+        DhcrelayRun.class,
+        5L + count,
+        directory.toString(),
+        System.getProperty("layouts.seed", "3"),
+        String.valueOf(count));
+  }
+}

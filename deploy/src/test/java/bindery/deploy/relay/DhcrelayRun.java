@@ -1,0 +1,272 @@
+package bindery.deploy.relay;
+
+import static bindery.deploy.relay.SingleNodeRelay.awaitLog;
+import static bindery.deploy.relay.SingleNodeRelay.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.relay.RouterLayout.Port;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Runs generated routers with Kea, dhcrelay and dhclient: {@code DhcrelayRun DIR SEED COUNT}. The
+ * router is this process's network namespace. Kea and each customer have their own.
+ *
+ * <p>With dhcrelay's own numbers, a packet must reach each lease after a reboot. Only on a shared
+ * address may the lease instead have no route and a warning. With the options in relays.md, every
+ * lease must be reachable.
+ */
+final class DhcrelayRun {
+  private static final String ISC_ROOT =
+      System.getenv().getOrDefault("DHCPD_ROOT", "/var/cache/bindery/dhcpd");
+  private static final String SERVER = "2001:db8:ff::1";
+  private static final Pattern LEASE = Pattern.compile("ia(?:addr|prefix) (\\S+) \\{");
+
+  private final SingleNodeRelay relay;
+  private final Path directory;
+  private final RouterLayout layout;
+  private final Map<String, Port> holders = new HashMap<>();
+
+  private DhcrelayRun(SingleNodeRelay relay, Path directory, RouterLayout layout) {
+    this.relay = relay;
+    this.directory = directory;
+    this.layout = layout;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    long seed = Long.parseLong(arguments[1]);
+    List<RouterLayout> layouts =
+        IntStream.range(0, Integer.parseInt(arguments[2]))
+            .mapToObj(i -> RouterLayout.draw(seed + i, i + 1))
+            .toList();
+    Files.createDirectories(Path.of("/run/netns"));
+    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
+    SystemCommands.run("mount -t sysfs sysfs /sys");
+    Files.writeString(Path.of("/proc/sys/net/ipv6/conf/all/forwarding"), "1");
+    SingleNodeRelay.run(
+        directory,
+        directory,
+        "any",
+        relay -> {
+          startKea(relay, directory, layouts);
+          for (RouterLayout layout : layouts) {
+            new DhcrelayRun(relay, directory, layout).run();
+          }
+        });
+  }
+
+  private static void startKea(SingleNodeRelay relay, Path directory, List<RouterLayout> layouts)
+      throws IOException {
+    // The spare port keeps the bridge up while the router is down.
+    SystemCommands.run("ip netns add server");
+    ipIn(
+        relay,
+        "server",
+        "link add core type bridge mcast_snooping 0\nlink add spare up master core type veth peer name far\n"
+            + "link set far up\n"
+            + up("core", "fe80::2", SERVER));
+    eventually(() -> assertThat(relay.output("ip -n server link show core")).contains("state UP"));
+    String subnet =
+        """
+        { "id": %1$d, "subnet": "2001:db8:%1$d::/64", "pools": [{ "pool": "2001:db8:%1$d::1:0/112" }],
+          "pd-pools": [{ "prefix": "3fff:%1$d::", "prefix-len": 48, "delegated-len": 56 }] }
+        """;
+    Path leases = directory.resolve("kea-leases6.csv");
+    String config =
+        relay.write(
+            "kea.json",
+            """
+            { "Dhcp6": { "interfaces-config": { "interfaces": ["core/%s"] },
+              "server-id": { "type": "LL", "persist": false },
+              "lease-database": { "type": "memfile", "name": "%s" },
+              "loggers": [{ "name": "kea-dhcp6", "severity": "INFO", "output_options": [{ "output": "stdout" }] }],
+              "store-extended-info": true, "cache-max-age": 0, "subnet6": [%s] } }
+            """
+                .formatted(
+                    SERVER,
+                    leases,
+                    layouts.stream()
+                        .flatMap(layout -> layout.ports().stream())
+                        .map(Port::subnet)
+                        .distinct()
+                        .map(subnet::formatted)
+                        .collect(Collectors.joining(","))));
+    awaitLog(
+        start(
+            relay,
+            "ip netns exec server env KEA_LOCKFILE_DIR=none KEA_PIDFILE_DIR=%1$s KEA_DHCP_DATA_DIR=%1$s kea-dhcp6 -c %2$s"
+                .formatted(directory, config)),
+        "DHCP6_STARTED");
+    relay.api("link import-kea " + config + " --source kea");
+    awaitLog(relay.startApi("feed kea-csv " + leases + " --source kea --follow"), "resynced");
+  }
+
+  private void run() throws Exception {
+    System.out.println(layout);
+    layout.ports().forEach(port -> SystemCommands.run("ip netns add " + port.name()));
+    powerOn();
+    getLeases("-l %s");
+    powerOff();
+    powerOn();
+    for (Map.Entry<String, Port> held : holders.entrySet()) {
+      SystemCommands.run(
+          "ip -n %s address add %s/128 dev wan nodad"
+              .formatted(held.getValue().name(), hostIn(held.getKey())));
+    }
+
+    RestartableProcess service = relay.startRoutes("--addresses");
+    awaitLog(service, "event=routes_complete");
+    holders.forEach(
+        (lease, port) ->
+            eventually(
+                () -> {
+                  if (!layout.sharesAddress(port) || !isWithheld(lease, service)) {
+                    assertReachable(lease);
+                  }
+                }));
+    service.log().lines().filter(line -> line.contains("WARN")).forEach(System.out::println);
+
+    getLeases("-l \"%1$s#$(cat /sys/class/net/%1$s/ifindex)\"");
+    holders.keySet().forEach(lease -> eventually(() -> assertReachable(lease)));
+    eventually(
+        () ->
+            assertThat(relay.output("ip -6 neighbor show to fe80::/10 nud all"))
+                .as("entries left by probes")
+                .doesNotContain("management"));
+    relay.stop(service);
+    powerOff();
+    layout.ports().forEach(port -> SystemCommands.run("ip netns delete " + port.name()));
+  }
+
+  private void powerOn() throws IOException {
+    StringBuilder lines = new StringBuilder();
+    int index = 2;
+    for (String name : layout.interfaces()) {
+      String peer = name.startsWith("port") ? "wan netns " + name : "to-" + name + " netns server";
+      lines.append("link add %s index %d type veth peer name %s\n".formatted(name, index++, peer));
+      if (name.startsWith("management")) {
+        // Some have a link-local address, and some no IPv6 address at all.
+        lines.append(index % 2 == 0 ? up(name, "fe80::1") : up(name));
+        lines.append("address add 198.51.100.%d/32 dev %s\n".formatted(index, name));
+      }
+    }
+    lines.append(up(RouterLayout.UPLINK, "fe80::1", "2001:db8:ff::2"));
+    layout.ports().forEach(port -> lines.append(up(port.name(), "fe80::1", port.address())));
+    relay.ip(lines.toString());
+    ipIn(
+        relay,
+        "server",
+        layout.interfaces().stream()
+                .filter(name -> !name.startsWith("port"))
+                .map(name -> up("to-" + name))
+                .collect(Collectors.joining())
+            + "link set to-uplink master core\nneighbor flush dev core\n");
+    for (Port port : layout.ports()) {
+      ipIn(
+          relay,
+          port.name(),
+          up("wan", "fe80::c:" + port.number()) + "route add ::/0 via fe80::1 dev wan\n");
+    }
+  }
+
+  private void powerOff() throws IOException {
+    relay.ip(
+        layout.interfaces().stream()
+            .map(name -> "link delete " + name + "\n")
+            .collect(Collectors.joining()));
+  }
+
+  /**
+   * Runs dhcrelay with this option for each port, until each customer has got or rebound its
+   * leases.
+   */
+  private void getLeases(String portOption) throws IOException {
+    String ports =
+        layout.ports().stream()
+            .map(port -> portOption.formatted(port.name()))
+            .collect(Collectors.joining(" "));
+    RestartableProcess dhcrelay =
+        start(relay, "dhcrelay -6 -d --no-pid %s -u %s%%uplink".formatted(ports, SERVER));
+    awaitLog(dhcrelay, "Sending on");
+    List<RestartableProcess> clients = new ArrayList<>();
+    for (Port port : layout.ports()) {
+      clients.add(
+          start(
+              relay,
+              "ip netns exec %s dhclient -6 -N -P -d --no-pid -sf /bin/true -cf /dev/null -lf %s wan"
+                  .formatted(port.name(), directory.resolve(port.name()))));
+    }
+    clients.forEach(client -> awaitLog(client, "Bound to lease"));
+    for (Port port : layout.ports()) {
+      eventually(() -> assertThat(leasesOf(port)).hasSize(2));
+      leasesOf(port).forEach(lease -> holders.put(lease, port));
+    }
+    clients.forEach(RestartableProcess::kill);
+    dhcrelay.kill();
+  }
+
+  private List<String> leasesOf(Port port) throws IOException {
+    return LEASE
+        .matcher(Files.readString(directory.resolve(port.name())))
+        .results()
+        .map(match -> match.group(1))
+        .distinct()
+        .toList();
+  }
+
+  private boolean isWithheld(String lease, RestartableProcess service) throws Exception {
+    return relay.routes().stream().noneMatch(route -> route.startsWith(lease + " "))
+        && Pattern.compile(lease + "(/128)? \\([^)]*-l port#INDEX").matcher(service.log()).find();
+  }
+
+  // Only the holder has this address, so an echo reply shows that the packet took the right port.
+  private void assertReachable(String lease) throws Exception {
+    boolean isReachable;
+    try {
+      isReachable = InetAddress.getByName(hostIn(lease)).isReachable(500);
+    } catch (IOException e) {
+      isReachable = false; // no route
+    }
+    assertThat(isReachable)
+        .as("%s on %s of %s, with routes %s", lease, holders.get(lease), layout, relay.routes())
+        .isTrue();
+  }
+
+  private static String hostIn(String lease) {
+    return lease.replace("/56", "99");
+  }
+
+  private static String up(String device, String... addresses) {
+    StringBuilder lines =
+        new StringBuilder("link set %1$s addrgenmode none\nlink set %1$s up\n".formatted(device));
+    for (String address : addresses) {
+      lines.append("address add %s/64 dev %s nodad\n".formatted(address, device));
+    }
+    return lines.toString();
+  }
+
+  private static void ipIn(SingleNodeRelay relay, String namespace, String lines)
+      throws IOException {
+    SystemCommands.run("ip -n " + namespace + " -batch " + relay.write("batch", lines));
+  }
+
+  private static RestartableProcess start(SingleNodeRelay relay, String command) {
+    return relay.start(
+        List.of(
+            "sh",
+            "-c",
+            "PATH=%1$s/usr/sbin:%1$s/sbin:$PATH; exec %2$s".formatted(ISC_ROOT, command)));
+  }
+}
