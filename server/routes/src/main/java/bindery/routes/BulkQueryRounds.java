@@ -97,8 +97,9 @@ final class BulkQueryRounds implements AutoCloseable {
 
     /** Returns the subjects that a server without base-time answered, such as Kea. */
     Set<QuerySubject> answeredByFallback() {
-      return answered.keySet().stream()
-          .filter(subject -> answered.get(subject).isEmpty())
+      return answered.entrySet().stream()
+          .filter(entry -> entry.getValue().isEmpty())
+          .map(Map.Entry::getKey)
           .collect(Collectors.toSet());
     }
 

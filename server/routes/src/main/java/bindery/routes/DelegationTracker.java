@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -161,11 +160,22 @@ final class DelegationTracker implements DelegationReceiver {
     unavailableReason = reason;
   }
 
-  /** Returns the probes that are due. They start after the first round, to fill the first batch. */
-  synchronized Set<Neighbor> takeProbes(InterfaceSnapshot host, IntSupplier count) {
-    return hasEndedRound && table.checks().hasDueProbes()
-        ? table.checks().takeProbes(host, count.getAsInt())
-        : Set.of();
+  synchronized boolean hasEndedRound() {
+    return hasEndedRound;
+  }
+
+  synchronized void startProbes() {
+    if (table.checks().start()) {
+      table.recompute();
+    }
+  }
+
+  synchronized boolean hasDueProbes() {
+    return table.checks().hasDueProbes();
+  }
+
+  synchronized Set<Neighbor> takeProbes(InterfaceSnapshot host, int count) {
+    return table.checks().takeProbes(host, count);
   }
 
   synchronized void onProbed(Set<Neighbor> answered) {

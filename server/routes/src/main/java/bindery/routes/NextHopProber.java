@@ -46,6 +46,7 @@ final class NextHopProber implements AutoCloseable {
 
   /** Probes until every check has a result, but starts no batch after {@link #SETTLE_NANOS}. */
   void settle() throws InterruptedException {
+    delegations.startProbes();
     long start = System.nanoTime();
     while (!delegations.areProbesSettled() && System.nanoTime() - start < SETTLE_NANOS) {
       probeBatch();
@@ -53,11 +54,11 @@ final class NextHopProber implements AutoCloseable {
   }
 
   private void probeBatch() throws InterruptedException {
-    Set<Neighbor> batch = delegations.takeProbes(interfaces.get(), probe::batchSize);
-    if (batch.isEmpty()) {
+    if (!delegations.hasDueProbes()) {
       return;
     }
     try {
+      Set<Neighbor> batch = delegations.takeProbes(interfaces.get(), probe.batchSize());
       delegations.onProbed(probe.probe(batch));
     } catch (IOException e) {
       if (warningLimit.admits()) {
@@ -67,6 +68,7 @@ final class NextHopProber implements AutoCloseable {
             e.getMessage());
       }
       delegations.onProbed(Set.of());
+      TimeUnit.SECONDS.sleep(1);
     }
   }
 

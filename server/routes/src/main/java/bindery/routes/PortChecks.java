@@ -38,6 +38,8 @@ final class PortChecks {
   private final NavigableSet<Entry> urgent = new TreeSet<>(BY_DUE_TIME);
   private final NavigableSet<Entry> background = new TreeSet<>(BY_DUE_TIME);
   private final Map<Entry, List<Neighbor>> inFlight = new HashMap<>();
+  private boolean isStarted;
+  private boolean hasDeferred;
 
   private static final class Entry {
     final Ipv6Prefix prefix;
@@ -58,8 +60,24 @@ final class PortChecks {
     this.seconds = seconds;
   }
 
+  /**
+   * Starts the checks, which wait so that they do not slow the first routes after a reboot.
+   *
+   * @return whether {@link #choose} must be called again for all prefixes
+   */
+  boolean start() {
+    boolean hadDeferred = hasDeferred;
+    isStarted = true;
+    hasDeferred = false;
+    return hadDeferred;
+  }
+
   /** Returns the current choice for a prefix, and starts a check if the evidence is new. */
   Choice choose(Ipv6Prefix prefix, Unverified evidence, long lastExchange) {
+    if (!isStarted && evidence.linkPort() == null) {
+      hasDeferred = true;
+      return new InterfaceChooser.Chosen(evidence.numbered().name());
+    }
     Entry entry = entries.get(prefix);
     if (entry == null || !entry.check.evidence().equals(evidence)) {
       remove(prefix);
@@ -99,7 +117,7 @@ final class PortChecks {
   }
 
   boolean hasDueProbes() {
-    return isDue(urgent) || isDue(background);
+    return isStarted && (isDue(urgent) || isDue(background));
   }
 
   private boolean isDue(NavigableSet<Entry> queue) {
@@ -179,8 +197,9 @@ final class PortChecks {
 
   /** Returns whether every check has a result. */
   boolean isSettled() {
-    return entries.values().stream()
-        .allMatch(entry -> entry.backoff > 0 || entry.check.isConfirmed());
+    return !hasDeferred
+        && entries.values().stream()
+            .allMatch(entry -> entry.backoff > 0 || entry.check.isConfirmed());
   }
 
   /** Returns how many prefixes have no route only because they wait for their first probe. */

@@ -127,8 +127,12 @@ public final class RouteService implements AutoCloseable {
       }
       boolean isComplete =
           seen != reported && (delegations.areProbesSettled() || System.nanoTime() - deadline >= 0);
+      boolean hasEndedRound = delegations.hasEndedRound();
       delegations.maintain(refreshInterfaces());
       isKernelFailing = !kernelSync.sync();
+      if (hasEndedRound) {
+        delegations.startProbes();
+      }
       if (!isKernelFailing && isComplete) {
         reported = seen;
         delegations.logProbeResults();

@@ -48,6 +48,9 @@ final class PortChecksTest {
             "::",
             hop("2001:db8:" + link, nextHop).option(18, index(number)),
             lease("3fff:" + client + "::/56", 86_400)));
+    if (relay.table.checks().start()) {
+      relay.table.recompute();
+    }
   }
 
   /** Sends one batch each second. Every address answers on the given ports. */

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.Writer;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
@@ -12,14 +13,14 @@ import java.net.SocketException;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -31,28 +32,44 @@ import java.util.stream.Stream;
  * neither a raw socket nor a recent iproute2.
  */
 public record NeighborProbe(IpCommand ip) {
-  // A quarter of the default size of the kernel's table.
+
   private static final int BATCH_MAX = 256;
   private static final int BATCH_MIN = 8;
+
+  // A Linux client solicits the router 5 s after a probe, which creates its entry again. So the
+  // entries of about six batches may still be to come.
+  private static final int FREE_ENTRIES_PER_PROBE = 16;
 
   // Longer than the round trip of a satellite link. It also limits the rate of probes.
   private static final long WAIT_MILLIS = 800;
   private static final int DISCARD_PORT = 9;
   private static final JsonFactory JSON = new JsonFactory();
-  private static final Path TABLE_LIMIT = Path.of("/proc/sys/net/ipv6/neigh/default/gc_thresh3");
-  private static final Path TABLE_STATISTICS = Path.of("/proc/net/stat/ndisc_cache");
+  private static final Pattern TABLE_USAGE =
+      Pattern.compile("(?s)thresh3 (\\d+).*? entries (\\d+)");
+  private static final int TABLE_HEADER_BYTES = 1_024;
   private static final Set<String> UNVERIFIED = Set.of("STALE", "DELAY");
   private static final Set<String> SILENT = Set.of("", "NONE", "INCOMPLETE", "PROBE", "FAILED");
 
-  /** Returns how many neighbors to probe at once. That is fewer if the table is nearly full. */
-  public int batchSize() {
-    try {
-      long limit = Long.parseLong(Files.readAllLines(TABLE_LIMIT).get(0));
-      long used = Long.parseLong(Files.readAllLines(TABLE_STATISTICS).get(1).split(" ", -1)[0], 16);
-      return (int) Math.max(BATCH_MIN, Math.min(BATCH_MAX, (limit - used) / 4));
-    } catch (IOException | NumberFormatException | IndexOutOfBoundsException e) {
-      return BATCH_MAX; // Only the initial network namespace has these files.
-    }
+  /** Returns how many neighbors to probe at once, from the free space in the kernel's table. */
+  public int batchSize() throws IOException {
+    StringBuilder header = new StringBuilder();
+    ip.list(
+        "neighbor table",
+        in -> {
+          try (in) {
+            header.append(new String(in.readNBytes(TABLE_HEADER_BYTES), StandardCharsets.US_ASCII));
+            in.transferTo(OutputStream.nullOutputStream());
+          }
+        },
+        "-6",
+        "-s",
+        "ntable",
+        "show",
+        "name",
+        "ndisc_cache");
+    Matcher usage = TABLE_USAGE.matcher(header);
+    long free = usage.find() ? Long.parseLong(usage.group(1)) - Long.parseLong(usage.group(2)) : 0;
+    return (int) Math.max(BATCH_MIN, Math.min(BATCH_MAX, free / FREE_ENTRIES_PER_PROBE));
   }
 
   /** Probes the neighbors, and returns those that answer. Blocks for about a second. */
