@@ -29,7 +29,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   private static final long SAME_SECOND_SLACK = 2;
 
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
-  boolean isNewerThan(long storedCltt) {
+  private boolean isNewerThan(long storedCltt) {
     return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
   }
 

@@ -62,7 +62,8 @@ record LeaseArbiter(
 
   /**
    * Kea tells no partner that it has replaced a prefix, and after a restart both servers may have
-   * the old copy. So even a correction only repeats that copy. A live update is a new grant.
+   * the old copy. So even a correction only repeats that copy. A live update is a new grant, and so
+   * is one with another CLT, because an administrator can backdate a lease.
    */
   private boolean isSuperseded(LeaseCandidate lease) {
     Tombstone tombstone = lease.tombstone();
@@ -71,7 +72,7 @@ record LeaseArbiter(
         && lease.isPut()
         && (exchange.copy() || isCorrection(lease))
         && Objects.equals(tombstone.client(), exchange.client())
-        && !order.isNewerThan(tombstone.cltt());
+        && exchange.cltt() == tombstone.cltt();
   }
 
   // History has recorded that end, so the lease's period cannot start at the old CLT again.
