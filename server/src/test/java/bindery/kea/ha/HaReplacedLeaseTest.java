@@ -2,6 +2,9 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.kea.ha.options.TrackingLimits;
+import bindery.store.BindingStore;
+import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   HaReplacedLeaseTest(@TempDir Path directory) {
-    super(directory);
+    super(directory, LevelRules.LEVEL_OF_DOUBT, TrackingLimits.DEFAULT);
   }
 
   @ParameterizedTest
@@ -44,7 +47,30 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
   }
 
   @Test
-  void renewalByTheStandby_restoresTheLease() {
+  void restartOfThePrimary_whichFetchesTheOldCopy_doesNotRestoreTheLease() {
+    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
+    SimulatedLease reserved = replaceOnFirstServer();
+
+    simulation.restartServer(0);
+
+    assertThat(first.leases).containsKey(1);
+    assertLeases(reserved);
+  }
+
+  @Test
+  void releaseOfTheNewPrefix_doesNotRestoreTheLease() {
+    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
+    grant(replaceOnFirstServer().withState(SimulatedLease.State.RELEASED));
+
+    simulation.reconcile(0);
+
+    assertLeases();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {LevelRules.LEVEL_OF_DOUBT, BindingStore.LEVEL_SUPPORTED})
+  void renewalByTheStandby_restoresTheLease(int level) {
+    simulation.cluster.setLevel(level);
     SimulatedLease reserved = replaceOnFirstServer();
     SimulatedLease renewed = lease(1, 0);
     second.put(renewed);

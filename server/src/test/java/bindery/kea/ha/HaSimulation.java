@@ -19,7 +19,9 @@ import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -43,6 +45,9 @@ final class HaSimulation {
 
   /** Whether a node's failure replaces the results of Kea's updates by {@code SEEN_BEFORE}. */
   boolean losesResults;
+
+  /** The grants that a correction has ended while their client had a newer lease. */
+  final Set<SimulatedLease> superseded = new HashSet<>();
 
   private record Stored(SimulatedLease lease, long sinceMillis) {}
 
@@ -199,7 +204,10 @@ final class HaSimulation {
       assertThat(isCertain(before)).as("%s has undone %s", cause, before.lease()).isFalse();
     }
     if (after == null) {
-      stored.remove(number);
+      SimulatedLease ended = Objects.requireNonNull(stored.remove(number)).lease();
+      if (cause.startsWith("correction") && hasSuccessor(ended, leases())) {
+        superseded.add(ended);
+      }
     } else {
       stored.put(number, new Stored(after, time.millis()));
     }
@@ -224,11 +232,13 @@ final class HaSimulation {
     SimulatedLease own = kea.leases.get(lease.number());
     return own != null
         ? !own.equals(lease) && own.cltt() >= lease.cltt()
-        : kea.leases.values().stream()
-            .anyMatch(
-                other ->
-                    other.isHeld()
-                        && other.client() == lease.client()
-                        && other.cltt() > lease.cltt());
+        : hasSuccessor(lease, kea.leases.values());
+  }
+
+  private static boolean hasSuccessor(SimulatedLease lease, Collection<SimulatedLease> others) {
+    return others.stream()
+        .anyMatch(
+            other ->
+                other.isHeld() && other.client() == lease.client() && other.cltt() > lease.cltt());
   }
 }

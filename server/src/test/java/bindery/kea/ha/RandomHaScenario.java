@@ -7,10 +7,13 @@ import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +51,7 @@ final class RandomHaScenario {
   private final List<Fault> faults = new ArrayList<>();
   private final boolean keepsReleasedLeases;
   private final Map<SimulatedLease, SimulatedLease> successors = new HashMap<>();
+  private final Set<SimulatedLease> deleted = new HashSet<>();
   private boolean losesUpdates;
   private int lastNumber = 1;
 
@@ -187,7 +191,7 @@ final class RandomHaScenario {
     }
     simulation.log("kea" + servers.indexOf(kea) + (isDeletion ? " deletes " : " stores ") + lease);
     if (isDeletion) {
-      kea.leases.remove(lease.number());
+      Optional.ofNullable(kea.leases.remove(lease.number())).ifPresent(deleted::add);
     } else {
       kea.put(lease);
     }
@@ -279,6 +283,10 @@ final class RandomHaScenario {
       if (held.size() < servers.size()) {
         allowed.add(null);
       }
+    }
+    // A server can fetch a lease that it has deleted from its partner. That undoes no correction.
+    if (deleted.containsAll(held) && simulation.superseded.containsAll(held)) {
+      allowed.add(null);
     }
     assertThat(simulation.cluster.lease(number))
         .as("lease %s, of which the servers have %s", number, versions)
