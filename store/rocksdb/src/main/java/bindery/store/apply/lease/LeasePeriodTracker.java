@@ -112,7 +112,9 @@ final class LeasePeriodTracker {
     }
     long earliest = earliestChange(unchangedUntil);
     if (earliest < now - 1) {
-      history.addLate(lease.key(), target.client(), false, earliest, earliest, now);
+      // Readers ignore a late grant at the edge of its client's own period.
+      long assumedGrant = overlay.rules().keepsCorrectedEnds() ? (earliest + now) / 2 : earliest;
+      history.addLate(lease.key(), target.client(), false, assumedGrant, earliest, now);
     }
     return start(lease, now);
   }
