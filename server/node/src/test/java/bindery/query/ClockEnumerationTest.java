@@ -229,7 +229,7 @@ final class ClockEnumerationTest extends ClockTestBase {
                   assertThat(found.client()).isEqualTo(QueryStoreFixture.client(grant.client()));
                   if (isSteady) {
                     assertThat(found.leases().get(0).validLifetime())
-                        .isEqualTo(server.remaining(grant));
+                        .isEqualTo(Math.min(grant.valid(), server.remaining(grant)));
                   }
                 }
               }

@@ -132,8 +132,11 @@ public final class AnswerClocks {
     return readings.getOrDefault(source, Reading.CLUSTER_TIME);
   }
 
-  /** Returns what to add to the times of a lease with these sources and this time of grant. */
-  long shiftOf(List<HoldingSource> holders, long granted) {
+  /** Returns what to add to the times of a lease with these sources and these times. */
+  long shiftOf(List<HoldingSource> holders, long storedGrant, long validEnd) {
+    // Below level 7, a grant in the future got its expiry in cluster time, which can be before the
+    // grant.
+    long granted = storedGrant < validEnd ? storedGrant : 0;
     if (holders.size() <= 1) {
       return holders.isEmpty() ? 0 : readingOf(holders.get(0).source()).shift(granted, now);
     }
@@ -196,11 +199,7 @@ public final class AnswerClocks {
 
   /** Converts a binding in place and returns it. It must not be stored afterwards. */
   public BindingRecord toClusterTime(BindingRecord stored) {
-    // Below level 7, a grant in the future got its expiry in cluster time, which can be before the
-    // grant.
-    stored.shiftTimes(
-        lease ->
-            shiftOf(lease.holders(), lease.granted() < lease.validEnd() ? lease.granted() : 0));
+    stored.shiftTimes(lease -> shiftOf(lease.holders(), lease.granted(), lease.validEnd()));
     return stored;
   }
 }

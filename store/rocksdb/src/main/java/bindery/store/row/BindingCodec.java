@@ -253,6 +253,7 @@ public final class BindingCodec {
     in.skipLengthPrefixed(); // hardware-address
     in.skipIds();
     long common = 0;
+    int lease = row.firstLeaseOffset();
     for (int i = 0; i < row.leaseCount(); i++) {
       int flags = in.u8();
       var unusedIaid = in.i32();
@@ -262,11 +263,10 @@ public final class BindingCodec {
         var unusedHint = readHint(in);
       }
       in.skipVarints(2); // feeder, sequence
-      List<HoldingSource> holders = readHolders(in);
-      long shift = clocks.shiftOf(holders, granted);
-      // The limit on a grant's time does not apply to a lease that expires before its grant.
-      boolean mayBeExempt = granted >= row.earliestEnd() && shift != clocks.shiftOf(holders, 0);
-      if (mayBeExempt || (i > 0 && shift != common)) {
+      int next = row.nextLeaseOffset(lease);
+      long shift = clocks.shiftOf(readHolders(in), granted, row.validEnd(lease, i));
+      lease = next;
+      if (i > 0 && shift != common) {
         return OptionalLong.empty();
       }
       common = shift;

@@ -207,7 +207,7 @@ public final class EncodedClientData {
     return BigEndian.getLong(buffer, offset + LAST_CHANGE);
   }
 
-  long earliestEnd() {
+  private long earliestEnd() {
     return BigEndian.getLong(buffer, offset + EARLIEST_END);
   }
 
@@ -417,7 +417,11 @@ public final class EncodedClientData {
     return isAddress(lease) ? ADDRESS_LIFETIMES : PREFIX_LIFETIMES;
   }
 
-  private int nextLeaseOffset(int lease) {
+  int firstLeaseOffset() {
+    return leasesFrom;
+  }
+
+  int nextLeaseOffset(int lease) {
     // A truncated header is treated as a lease that is too long.
     boolean isWhole = leasesEnd - lease >= ADDRESS_OPTION_MIN;
     int next =
@@ -431,7 +435,7 @@ public final class EncodedClientData {
     return next;
   }
 
-  private long validEnd(int lease, int leaseIndex) {
+  long validEnd(int lease, int leaseIndex) {
     return wide
         ? BigEndian.getLong(buffer, wideEndsOffset(leaseIndex) + 8)
         : readEndTime(lease + lifetimesOffset(lease) + 4);

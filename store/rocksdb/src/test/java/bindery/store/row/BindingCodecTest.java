@@ -201,7 +201,7 @@ class BindingCodecTest {
     AnswerClocks clocks = new AnswerClocks(sources, SourceClocks.NONE, 0);
     List<Long> shifts =
         binding.leases().values().stream()
-            .map(lease -> clocks.shiftOf(lease.holders(), lease.granted()))
+            .map(lease -> clocks.shiftOf(lease.holders(), lease.granted(), lease.validEnd()))
             .distinct()
             .toList();
     byte[] row = StoreSamples.row(binding);
