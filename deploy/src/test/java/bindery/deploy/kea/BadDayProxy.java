@@ -17,6 +17,7 @@ final class BadDayProxy {
   /** The address from which it connects to the nodes. Direct queries come from another one. */
   static final String SOURCE = "127.0.0.2";
 
+  @SuppressWarnings("AddressSelection") // the list of relays needs the IPv6 loopback address
   static final InetSocketAddress ADDRESS = new InetSocketAddress("::1", 6_547);
 
   private final BadDayCluster cluster;

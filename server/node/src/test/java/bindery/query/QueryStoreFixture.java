@@ -140,16 +140,30 @@ public final class QueryStoreFixture implements AutoCloseable {
 
   /** Applies one entry of the feeder, whose items may be stale or rejected. */
   public QueryStoreFixture send(List<Item> items) {
+    return send(items, 0);
+  }
+
+  private QueryStoreFixture send(List<Item> items, long sourceClockMillis) {
     Group.Builder group =
         Group.newBuilder()
             .setSource("kea")
             .setFeeder("test")
             .setSession(session)
             .setFirstSequence(sequence + 1)
+            .setSourceClockMillis(sourceClockMillis)
             .addAllItems(items);
     apply(Command.newBuilder().setApply(Apply.newBuilder().addGroups(group)));
     sequence += items.size();
     return this;
+  }
+
+  /**
+   * Reports coverage and a right clock, as the feeder of a quiet server does between heartbeats.
+   */
+  public QueryStoreFixture reportCoverage() {
+    Item.Builder item = Item.newBuilder();
+    item.getCoverageBuilder().setSince(NOW).setUntil(millis / 1_000);
+    return send(List.of(item.build()), millis);
   }
 
   /** Removes the feeder's source, and opens a session of a new source with the same name. */

@@ -91,6 +91,16 @@ final class OutdatedDataDetectorTest {
   }
 
   @Test
+  void stopLongAfterTheLastHeartbeat_countsFromTheStop() {
+    grant(1, 5, 1_200);
+    store.heartbeat();
+    now += 290;
+    store.runUntil(now).reportCoverage();
+
+    assertOutdatedAfter(300);
+  }
+
+  @Test
   void sourceThatAnOldLevelNeverMarksSilent_isOutdatedAfterTheSameTime() {
     grant(1, 5, 86_400);
 
