@@ -54,14 +54,7 @@ final class AnswerProperties {
             lease ->
                 states.computeIfAbsent(
                     lease.binding(), key -> view.binding(key).orElseThrow().state()));
-    Set<Integer> links = new HashSet<>(Set.of(LinkResolver.NO_LINK));
-    view.topology().links().forEach(link -> links.add(link.getId()));
-    if (view.jobs().stream().noneMatch(Job::hasRehome)) {
-      states
-          .keySet()
-          .forEach(key -> assertThat(links).as("the links, for %s", key).contains(key.link()));
-    }
-    for (int link : links) {
+    for (int link : links()) {
       expect(new BindingSelector.ByLink(List.of(link)), key -> key.link() == link);
     }
     for (Duid relay : LogEntryArbitraries.RELAYS) {
@@ -88,6 +81,20 @@ final class AnswerProperties {
           new BindingSelector.ByAddress(address, List.of()),
           key -> longestMatch.equals(Optional.of(key)));
     }
+  }
+
+  void checkLinksExist() {
+    if (view.jobs().stream().noneMatch(Job::hasRehome)) {
+      assertThat(links())
+          .as("the links")
+          .containsAll(all.values().stream().map(lease -> lease.binding().link()).toList());
+    }
+  }
+
+  private Set<Integer> links() {
+    Set<Integer> links = new HashSet<>(Set.of(LinkResolver.NO_LINK));
+    view.topology().links().forEach(link -> links.add(link.getId()));
+    return links;
   }
 
   private void expect(BindingSelector selector, Predicate<BindingKey> matches) {

@@ -45,7 +45,7 @@ final class ApplyPropertiesTest {
             StoreVerifier.Report report = StoreVerifier.verify(view);
             assertThat(report.errors()).as("the verifier's findings").isEmpty();
             hash = report.contentHash();
-            checkReads(entry, view, accepted, LevelRules.of(log.firstLevel()));
+            checkReads(entry, view, accepted, log);
           }
           if (index == Math.floorMod(seed, RandomLog.LENGTH)) {
             store.checkpoint(checkpoint);
@@ -69,9 +69,14 @@ final class ApplyPropertiesTest {
 
   /** Checks the answers and the history. Rows that older rules wrote stay after an upgrade. */
   private static void checkReads(
-      RandomLog.Entry entry, StoreView view, AcceptedLeases accepted, LevelRules oldestRules) {
+      RandomLog.Entry entry, StoreView view, AcceptedLeases accepted, RandomLog log) {
+    LevelRules oldestRules = LevelRules.of(log.firstLevel());
     AnswerProperties answers = new AnswerProperties(view);
     answers.checkQueriesAgree();
+    // With the small size limits, a lease stays on a deleted link if its new binding is full.
+    if (!log.splitsEntries()) {
+      answers.checkLinksExist();
+    }
     accepted.record(entry, view.rules());
     accepted.checkAnswered(answers.leases(), entry.command(), view);
     answers
