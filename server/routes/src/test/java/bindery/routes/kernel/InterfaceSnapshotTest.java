@@ -116,4 +116,24 @@ final class InterfaceSnapshotTest {
     assertThat(IpInterfaceReader.read(IpCommand.DEFAULT))
         .anyMatch(device -> device.name().equals("lo") && !device.canRoute());
   }
+
+  @Test
+  void listing_givesPppPeersAndTunnels() throws IOException {
+    String listing =
+        """
+        [{"ifindex":2,"ifname":"ppp0","flags":["NOARP","UP"],"link_type":"ppp",
+          "addr_info":[{"family":"inet6","local":"fe80::1","address":"fe80::2","prefixlen":128}]},
+         {"ifindex":3,"ifname":"tun0","flags":["NOARP","UP"],"link_type":"none"}]
+        """;
+    InterfaceSnapshot host =
+        new InterfaceSnapshot(
+            IpInterfaceReader.read(
+                new IpCommand(List.of("sh", "-c", "echo '" + listing + "'", "ip"))));
+
+    assertThat(host.findByPeer(Ipv6Address.parse("fe80::2")).map(HostInterface::name))
+        .hasValue("ppp0");
+    assertThat(host.devices())
+        .extracting(HostInterface::kind)
+        .containsExactly(HostInterface.Kind.PPP, HostInterface.Kind.TUNNEL);
+  }
 }
