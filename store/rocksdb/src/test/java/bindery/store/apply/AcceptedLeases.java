@@ -103,6 +103,7 @@ final class AcceptedLeases {
 
   private void recordExchange(
       String source, Exchange exchange, List<Integer> stale, LevelRules rules) {
+    Set<LeaseKey> granted = new HashSet<>();
     for (int i = 0; i < exchange.getLeasesCount(); i++) {
       Lease lease = exchange.getLeases(i);
       LeaseKey key = ExchangeGenerator.keyOf(lease);
@@ -123,19 +124,26 @@ final class AcceptedLeases {
             lease.getRegistered()
                 && key.kind() == LeaseKey.Kind.ADDRESS
                 && rules.storesLinePerLease();
-        grants.forEach(
-            (otherKey, other) ->
-                other.mayBeGone |=
-                    exchange.getOneLeasePerAddress()
-                        && !other.exchange.equals(exchange)
-                        && otherKey.prefix().address().equals(key.prefix().address()));
+        granted.add(key);
         grants.put(key, grant);
-        everGranted.add(key);
+
       } else if (isHolder
           && !(exchange.getCopy() && new Grant(exchange, lease, now).earliestExpiry <= now)) {
         before.reports.put(source, position);
       }
     }
+    everGranted.addAll(granted);
+    if (exchange.getOneLeasePerAddress()) {
+      grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted, rules));
+    }
+  }
+
+  private static boolean mayBeReplaced(LeaseKey key, Set<LeaseKey> granted, LevelRules rules) {
+    return !(rules.replacesUnlessGranted() && granted.contains(key))
+        && granted.stream()
+            .anyMatch(
+                other ->
+                    !other.equals(key) && other.prefix().address().equals(key.prefix().address()));
   }
 
   /** Checks that the answers have exactly the accepted leases that nothing has ended. */

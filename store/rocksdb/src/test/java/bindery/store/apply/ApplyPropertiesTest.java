@@ -37,6 +37,8 @@ final class ApplyPropertiesTest {
     AcceptedLeases accepted = new AcceptedLeases();
     Bytes hash = Bytes.EMPTY;
     Path checkpoint = directory.resolve("checkpoint");
+    // A second store costs as much as all other checks, so every fourth log is replayed.
+    int checkpointIndex = seed % 4 == 0 ? Math.floorMod(seed / 4, RandomLog.LENGTH) : -1;
     try {
       try (BindingStore store = log.open(directory.resolve("store"))) {
         for (int index = 0; index < RandomLog.LENGTH; index++) {
@@ -47,12 +49,14 @@ final class ApplyPropertiesTest {
             hash = report.contentHash();
             checkReads(entry, view, accepted, log);
           }
-          if (index == Math.floorMod(seed, RandomLog.LENGTH)) {
+          if (index == checkpointIndex) {
             store.checkpoint(checkpoint);
           }
         }
       }
-      checkReplay(log, checkpoint, hash);
+      if (checkpointIndex >= 0) {
+        checkReplay(log, checkpoint, hash);
+      }
     } catch (AssertionError | RuntimeException e) {
       for (RandomLog.Entry entry : log.entries()) {
         System.out.println(

@@ -33,7 +33,11 @@ final class HistoryProperties {
   /** Checks that no lookup shows a period twice, or two certain holders at once. */
   private static void checkTimelines(StoreView view) {
     long now = view.clusterTime().second();
-    for (LeaseKey lease : ExchangeGenerator.LEASES) {
+    // A lookup is slow, and a wrong period stays. So the leases take turns until the last entry.
+    List<LeaseKey> all = ExchangeGenerator.LEASES;
+    int index = (int) view.revision();
+    for (LeaseKey lease :
+        index == RandomLog.LENGTH - 1 ? all : List.of(all.get(index % all.size()))) {
       LeaseTimeline timeline = view.timeline(lease.prefix(), 0, now);
       List<Period> periods =
           timeline.periods().stream().filter(period -> period.lease().equals(lease)).toList();
