@@ -135,6 +135,28 @@ final class StoreSalvageTest {
   }
 
   @Test
+  void moreBindingsThanOneBatch_areAllIndexed() {
+    damage(
+        ColumnFamily.BINDING,
+        KeyRange.ALL,
+        (key, row, batch) -> {
+          for (int link = 1; link <= 20_000; link++) {
+            BindingRecord binding = new BindingRecord(new BindingKey(link, StoreSamples.CLIENT));
+            binding.put(
+                StoreSamples.lease(
+                    StoreSamples.address("2001:db8:1::" + Integer.toHexString(link)), 100, 200));
+            batch.put(ColumnFamily.BINDING, binding.key().toBytes(), StoreSamples.row(binding));
+          }
+        });
+
+    StoreSalvage.Result result = StoreSalvage.run(store, SMALL);
+
+    assertThat(result.report().errors()).isEmpty();
+    assertThat(result.report().leases()).isEqualTo(20_001);
+    assertThat(result.warnings()).singleElement().asString().contains("; and more)");
+  }
+
+  @Test
   void tombstoneOrGarbageForAHeldLease_losesToTheBinding() {
     byte[] ended = LeaseOwnerRow.ended(new Tombstone(null, 5, 1, 1, 20)).encode();
     for (byte[] wrong : List.of(ended, GARBAGE)) {
