@@ -202,6 +202,7 @@ final class BadDayRun {
 
   private void passOutage() throws IOException {
     cluster.killAll();
+    judge.judgeFallbackToKea();
     pass(OUTAGE);
   }
 

@@ -108,6 +108,18 @@ final class RouteJudge {
     judgeRunningRouter();
   }
 
+  /**
+   * Checks that Kea's first answers cost the running router no route. Call it before time skips:
+   * together with expired leases, the omitted ones would exceed the router's limit on removals,
+   * which would hide a fault.
+   */
+  void judgeFallbackToKea() {
+    if (proxy != null && oracle.mustKeaAnswer()) {
+      proxy.awaitHealthChecks();
+      judgeRunningRouter(SEVERAL_ROUTER_POLLS);
+    }
+  }
+
   /** Checks the health endpoints, the answers and the running router while no feeder runs. */
   void judgeWithoutFeeders() throws InterruptedException {
     for (KeaTestbedNode node : cluster.runningNodes()) {

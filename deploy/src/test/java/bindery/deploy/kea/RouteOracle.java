@@ -165,7 +165,7 @@ final class RouteOracle {
       case NO_QUORUM -> !mustAnswer();
       case NOT_ACKNOWLEDGED -> !isLive(acknowledged.get(grant.prefix()));
       case JUST_BEFORE_A_CRASH ->
-          !cluster.hasQuorum() && !isLive(wellBeforeCrash.get(grant.prefix()));
+          cluster.runningNodes().size() == 1 && !isLive(wellBeforeCrash.get(grant.prefix()));
       case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
       // Here Kea loses all leases or none, so the sweep is always held.
