@@ -19,6 +19,7 @@ import bindery.store.apply.lease.RelayLinks;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.PendingJobs;
 import bindery.store.apply.source.SourceLiveness;
+import bindery.store.history.HistoryCoverage;
 import bindery.store.history.HistoryCursor;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.SubscriberTimelineReader;
@@ -215,7 +216,11 @@ public final class StoreView implements AutoCloseable {
 
   private AnswerClocks deriveAnswerClocks() {
     return rules().followsServerClock()
-        ? new AnswerClocks(sources(), reportedClocks(), readClocks().nowMillis())
+        ? new AnswerClocks(
+            sources(),
+            reportedClocks(),
+            readClocks().nowMillis(),
+            () -> HistoryCoverage.lastGapEnd(checkOpen()))
         : AnswerClocks.NONE;
   }
 

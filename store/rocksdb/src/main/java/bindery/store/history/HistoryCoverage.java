@@ -93,7 +93,7 @@ public final class HistoryCoverage {
   }
 
   /** Returns the last second of the last gap; 0 if there is none. */
-  static long lastGapEnd(RowReader reader) {
+  public static long lastGapEnd(RowReader reader) {
     List<Long> gaps = MetaRowCodec.readNumbers(reader, MetaKey.HISTORY_GAPS);
     return gaps.isEmpty() ? 0 : gaps.get(gaps.size() - 1);
   }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 
 /**
  * Converts the times of leases to cluster time for answers and lookups, by the slowest clock that
@@ -29,7 +30,7 @@ import java.util.OptionalLong;
 public final class AnswerClocks {
   /** Leaves all times as they are stored. */
   public static final AnswerClocks NONE =
-      new AnswerClocks(List.of(), SourceClocks.NONE, Long.MAX_VALUE);
+      new AnswerClocks(List.of(), SourceClocks.NONE, Long.MAX_VALUE, () -> 0);
 
   private static final long STEP_SECONDS = ClusterTime.STEP_MILLIS / 1_000;
 
@@ -86,15 +87,20 @@ public final class AnswerClocks {
     }
   }
 
-  /** Derives the clocks for a read at {@code nowMillis}, in cluster time since 1970. */
-  public AnswerClocks(List<Source> sources, SourceClocks reported, long nowMillis) {
+  /**
+   * Derives the clocks for a read at {@code nowMillis}, in cluster time since 1970.
+   *
+   * @param lastRewind supplies the last time to which cluster time may have been set back
+   */
+  public AnswerClocks(
+      List<Source> sources, SourceClocks reported, long nowMillis, LongSupplier lastRewind) {
     now = DhcpTime.ofUnixMillis(nowMillis);
     long stepped = 0;
     for (Source source : sources) {
       List<Reading> ofFeeders = new ArrayList<>();
       for (Feeder feeder : source.getFeedersList()) {
         if (feeder.hasClock()) {
-          ofFeeders.add(read(source, feeder, reported.unloggedStepMillis(), nowMillis));
+          ofFeeders.add(read(source, feeder, reported.unloggedStepMillis(), nowMillis, lastRewind));
           stepped = Math.max(stepped, ServerClock.lastStepMillis(feeder, nowMillis));
         }
       }
@@ -114,14 +120,23 @@ public final class AnswerClocks {
   }
 
   private static Reading read(
-      Source source, Feeder feeder, long unloggedStepMillis, long nowMillis) {
+      Source source,
+      Feeder feeder,
+      long unloggedStepMillis,
+      long nowMillis,
+      LongSupplier lastRewind) {
     long ahead = ServerClock.credibleSecondsAhead(feeder);
     long step = ServerClock.unconfirmedStepSeconds(feeder, unloggedStepMillis);
     long sampled = feeder.getClock().getSampledMillis();
     if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder, nowMillis))) {
       return new Reading(ahead, Long.MAX_VALUE, sampled);
     }
-    long lastItem = ClusterTime.ofLastItem(source).second() + Math.max(0, step);
+    // A rewind lowers the time of the last item, and the sum of the steps does not show by how
+    // much.
+    long lastItem =
+        lastRewind.getAsLong() >= DhcpTime.ofUnixMillis(sampled)
+            ? Long.MAX_VALUE
+            : ClusterTime.ofLastItem(source).second() + Math.max(0, step);
     return new Reading(
         ServerClock.slowestSecondsAhead(feeder, unloggedStepMillis),
         Math.min(lastItem, DhcpTime.ofUnixMillis(nowMillis)),

@@ -133,6 +133,9 @@ final class AcceptedLeases {
       }
     }
     everGranted.addAll(granted);
+    grants.forEach(
+        (key, grant) ->
+            grant.mayBeGone |= rules.keepsHolds() && isOmitted(grant) && isInsideAny(key, granted));
     if (exchange.getOneLeasePerAddress()) {
       grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted, rules));
     }
@@ -167,12 +170,10 @@ final class AcceptedLeases {
   }
 
   private void checkRemoval(LeaseKey key, Grant grant, Command command) {
-    grant.reports.forEach(
-        (source, reported) ->
-            assertThat(completedResyncs.getOrDefault(source, 0L))
-                .as("%s is missing; the start of a resync of %s that omitted it", key, source)
-                .isGreaterThan(reported));
-    if (command.hasAcceptSweep() || command.hasRemoveSource() || isInsideAnotherGrant(key)) {
+    assertThat(isOmitted(grant))
+        .as("%s is missing, so each of its sources must have omitted it", key)
+        .isTrue();
+    if (command.hasAcceptSweep() || command.hasRemoveSource() || isInsideAny(key, everGranted)) {
       return;
     }
     Job job =
@@ -188,9 +189,14 @@ final class AcceptedLeases {
     }
   }
 
+  private boolean isOmitted(Grant grant) {
+    return grant.reports.entrySet().stream()
+        .allMatch(report -> completedResyncs.getOrDefault(report.getKey(), 0L) > report.getValue());
+  }
+
   // A held sweep does not keep such a prefix.
-  private boolean isInsideAnotherGrant(LeaseKey key) {
-    return everGranted.stream()
+  private static boolean isInsideAny(LeaseKey key, Set<LeaseKey> granted) {
+    return granted.stream()
         .anyMatch(
             other ->
                 other.prefix().length() < key.prefix().length()

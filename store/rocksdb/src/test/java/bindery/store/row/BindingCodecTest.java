@@ -198,7 +198,7 @@ class BindingCodecTest {
             .flatMap(lease -> lease.holders().stream())
             .map(holder -> sourceBehind(holder.source(), hasOneClock ? 1 : holder.source() & 3))
             .toList();
-    AnswerClocks clocks = new AnswerClocks(sources, SourceClocks.NONE, 0);
+    AnswerClocks clocks = new AnswerClocks(sources, SourceClocks.NONE, 0, () -> 0);
     List<Long> shifts =
         binding.leases().values().stream()
             .map(lease -> clocks.shiftOf(lease.holders(), lease.granted(), lease.validEnd()))
