@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -108,14 +109,16 @@ final class AcceptedLeases {
       Lease lease = exchange.getLeases(i);
       LeaseKey key = ExchangeGenerator.keyOf(lease);
       Grant before = grants.get(key);
-      boolean isHolder = before != null && before.exchange.getClient().equals(exchange.getClient());
+      if (before != null && !before.exchange.getClient().equals(exchange.getClient())) {
+        before = null;
+      }
       if (lease.getOperation() == Lease.Operation.END) {
         if (!stale.contains(i)) {
           grants.remove(key);
         }
       } else if (lease.getOperation() == Lease.Operation.PUT && !stale.contains(i)) {
         Grant grant = new Grant(exchange, lease, now);
-        if (isHolder && !before.mayBeGone) {
+        if (before != null && !before.mayBeGone) {
           grant.reports.putAll(before.reports);
         }
         grant.reports.put(source, position);
@@ -127,7 +130,7 @@ final class AcceptedLeases {
         granted.add(key);
         grants.put(key, grant);
 
-      } else if (isHolder
+      } else if (before != null
           && !(exchange.getCopy() && new Grant(exchange, lease, now).earliestExpiry <= now)) {
         before.reports.put(source, position);
       }
@@ -156,7 +159,8 @@ final class AcceptedLeases {
           assertThat(grants).as("the accepted leases that have not ended").containsKey(key);
           assertThat(answered.binding().client().octets().toArray())
               .as("the holder of %s", key)
-              .isEqualTo(grants.get(key).exchange.getClient().toByteArray());
+              .isEqualTo(
+                  Objects.requireNonNull(grants.get(key)).exchange.getClient().toByteArray());
         });
     grants.forEach(
         (key, grant) -> {
@@ -204,7 +208,7 @@ final class AcceptedLeases {
   }
 
   void checkLifetimes(LeaseKey key, Answered answered) {
-    Lease granted = grants.get(key).lease;
+    Lease granted = Objects.requireNonNull(grants.get(key)).lease;
     assertThat(answered.valid())
         .as("the valid lifetime of %s", key)
         .isBetween(1L, Integer.toUnsignedLong(granted.getValid()));

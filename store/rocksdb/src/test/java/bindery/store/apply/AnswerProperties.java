@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -60,12 +61,12 @@ final class AnswerProperties {
     for (Duid relay : LogEntryArbitraries.RELAYS) {
       expect(
           new BindingSelector.ByRelay(relay, List.of()),
-          key -> states.get(key).relayIds().contains(relay));
+          key -> Objects.requireNonNull(states.get(key)).relayIds().contains(relay));
     }
     for (RemoteId remote : LogEntryArbitraries.REMOTES) {
       expect(
           new BindingSelector.ByRemote(remote, List.of()),
-          key -> states.get(key).remoteIds().contains(remote));
+          key -> Objects.requireNonNull(states.get(key)).remoteIds().contains(remote));
     }
     for (Duid client : LogEntryArbitraries.CLIENTS) {
       expect(new BindingSelector.ByClient(client, List.of()), key -> key.client().equals(client));
@@ -76,7 +77,7 @@ final class AnswerProperties {
           all.keySet().stream()
               .filter(each -> each.prefix().contains(address))
               .max(Comparator.comparingInt(each -> each.prefix().length()))
-              .map(each -> all.get(each).binding());
+              .map(each -> Objects.requireNonNull(all.get(each)).binding());
       expect(
           new BindingSelector.ByAddress(address, List.of()),
           key -> longestMatch.equals(Optional.of(key)));

@@ -10,6 +10,7 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.model.LevelRules;
 import java.nio.file.Path;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,7 +80,7 @@ final class GrantedLifetimeTest {
     try (StoreView view = store.view()) {
       AnswerProperties answers = new AnswerProperties(view);
       answers.checkQueriesAgree();
-      return answers.leases().get(PREFIX).valid();
+      return Objects.requireNonNull(answers.leases().get(PREFIX)).valid();
     }
   }
 }

@@ -61,9 +61,9 @@ record LeaseArbiter(
   }
 
   /**
-   * Kea tells no partner that it has replaced a prefix, and after a restart both servers may have
-   * the old copy. So even a correction only repeats that copy. A live update is a new grant, and so
-   * is one with another CLT, because an administrator can backdate a lease.
+   * Kea does not notify its partner that it has replaced a prefix, and after a restart both servers
+   * may have the old copy. So even a correction only repeats that copy. A live update is a new
+   * grant, and so is one with another CLT, because an administrator can backdate a lease.
    */
   private boolean isSuperseded(LeaseCandidate lease) {
     Tombstone tombstone = lease.tombstone();

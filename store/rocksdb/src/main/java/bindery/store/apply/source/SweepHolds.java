@@ -9,9 +9,9 @@ import bindery.store.row.LeaseRecord;
 import java.util.Optional;
 
 /**
- * Tells which leases are on hold: a resync omitted them, its sweep waits for approval, and their
- * source has not reported them since. No list of them is stored, because their generations and
- * {@link SyncMarks} show it. Serves one log entry.
+ * Determines which leases are on hold: a resync omitted them, its sweep waits for approval, and
+ * their source has not reported them since. No list of them is stored, because their generations
+ * and {@link SyncMarks} show it. Serves one log entry.
  *
  * <p>A hold is <i>monitored</i> from the start of its first check, which needs level 9. Only then
  * may its leases end without approval.
