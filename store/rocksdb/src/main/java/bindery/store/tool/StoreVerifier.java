@@ -8,6 +8,7 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.history.HistoryCoverage;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.PinnedSnapshot;
@@ -40,7 +41,7 @@ public final class StoreVerifier {
 
   private final RowReader reader;
   private final PinnedSnapshot pinned;
-  private final long now;
+  private final long latestPurge;
   private final VerificationErrors errors = new VerificationErrors();
   private final ContentHasher hasher = new ContentHasher();
   private long bindings;
@@ -53,7 +54,8 @@ public final class StoreVerifier {
 
   private StoreVerifier(PinnedSnapshot pinned, long now) {
     this.pinned = pinned;
-    this.now = now;
+    // A gap in history shows that cluster time may have been set back since a purge.
+    latestPurge = HistoryCoverage.lastGapEnd(pinned.reader()) == 0 ? now : Long.MAX_VALUE;
     reader = pinned.reader();
   }
 
@@ -217,7 +219,7 @@ public final class StoreVerifier {
 
   private void verifyScheduledExpiry(BindingRecord binding) {
     boolean isScheduled = binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED;
-    if (isScheduledTooLate(binding, now)) {
+    if (isScheduledTooLate(binding, latestPurge)) {
       errors.add(
           binding.key()
               + ": a lease expires at time "

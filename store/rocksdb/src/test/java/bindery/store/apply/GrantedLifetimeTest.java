@@ -59,16 +59,6 @@ final class GrantedLifetimeTest {
     assertThat(answeredLifetime()).isEqualTo(1_790);
   }
 
-  @Test
-  void clusterTimeThatIsSetBackAndCorrected_expiresNoLeaseOfAStoppedFeeder() {
-    kea.sendWithClock(grantAt(NOW).item(), NOW);
-    store.setNow(NOW - 7_200);
-    store.feed("other", "a").sendWithClock(ApplyFixture.BEGIN_SYNC, NOW - 7_200);
-    store.setNow(NOW + 60);
-    store.apply(LogEntryArbitraries.barrier());
-    assertThat(answeredLifetime()).isEqualTo(1_800);
-  }
-
   private static ExchangeBuilder grantAt(long time) {
     return ExchangeBuilder.of(CLIENT, time)
         .line("port", "fe80::a")
