@@ -169,7 +169,7 @@ final class RouteOracle {
       case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
       // Here Kea loses all leases or none, so the sweep is always held.
-      case LOST_BY_THE_SERVER -> false;
+      case OLDER_LEASE_FILE, LOST_BY_THE_SERVER -> false;
     };
   }
 

@@ -81,8 +81,10 @@ class RowBoundsTest {
   }
 
   private static boolean isDue(StoreView view, SortedSet<String> rows) {
+    // The purge ignores a recent jump of cluster time.
+    long jump = view.clockJump().getHoldMillis() > 0 ? view.clockJump().getAheadMillis() : 0;
     long cutoff =
-        DhcpTime.ofUnixMillis(view.clusterTimeMillis())
+        DhcpTime.ofUnixMillis(view.clusterTimeMillis() - jump)
             - StoreSettings.retainEndedSeconds(view.settings());
     return !rows.headSet(HexFormat.of().formatHex(Keys.expiryFrom(cutoff))).isEmpty();
   }
