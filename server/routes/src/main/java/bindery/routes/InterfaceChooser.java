@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class InterfaceChooser {
 
-  /** Determines the operator how to make a numeric Interface-ID reliable. */
+  /** Explains how to make a numeric Interface-ID reliable. */
   static final String INDEX_REMEDY = "with dhcrelay, use -l port#INDEX";
 
   private static final Pattern REUSABLE_NAME = Pattern.compile("ppp\\d+");

@@ -26,6 +26,10 @@ final class BindingChooser {
   // The lines of the primary bindings that earlier leases have chosen but not yet entered.
   private final Map<BindingKey, ClientLine> planned = new HashMap<>();
 
+  // An exchange can have thousands of leases on one line, and hashing a line reads all its ids.
+  private @Nullable ClientLine hashedLine;
+  private long hash;
+
   BindingChooser(Overlay overlay) {
     this.overlay = overlay;
   }
@@ -68,12 +72,12 @@ final class BindingChooser {
   private BindingRecord choose(
       BindingKey key, ClientLine line, boolean isRegistered, @Nullable BindingRecord own) {
     if (isRegistered) {
-      return overlay.binding(key.forLine(line.pathHash(), true));
+      return overlay.binding(key.forLine(pathHash(line), true));
     }
     BindingRecord primary = overlay.binding(key);
     if (primary.leases().isEmpty() && own != null && !own.key().isRegistered()) {
       // The lease stays with its siblings, which all become primary together.
-      return overlay.binding(key.forLine(line.pathHash(), false));
+      return overlay.binding(key.forLine(pathHash(line), false));
     }
     ClientLine taken = planned.get(key);
     taken = taken == null ? ClientLine.of(primary) : taken;
@@ -83,7 +87,15 @@ final class BindingChooser {
     }
     return !line.isKnown() || taken.isSamePath(line)
         ? primary
-        : overlay.binding(key.forLine(line.pathHash(), false));
+        : overlay.binding(key.forLine(pathHash(line), false));
+  }
+
+  private long pathHash(ClientLine line) {
+    if (!line.equals(hashedLine)) {
+      hashedLine = line;
+      hash = line.pathHash();
+    }
+    return hash;
   }
 
   /** Moves the leases of a further binding into the client's primary one, if that is empty. */
