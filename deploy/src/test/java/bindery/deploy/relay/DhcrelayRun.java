@@ -137,14 +137,15 @@ final class DhcrelayRun {
                   }
                 }));
     service.log().lines().filter(line -> line.contains("WARN")).forEach(System.out::println);
-
-    getLeases("-l \"%1$s#$(cat /sys/class/net/%1$s/ifindex)\"");
-    holders.keySet().forEach(lease -> eventually(() -> assertReachable(lease)));
+    // dhcrelay is not running yet, so only probes can have created these entries.
     eventually(
         () ->
             assertThat(relay.output("ip -6 neighbor show to fe80::/10 nud all"))
                 .as("entries left by probes")
                 .doesNotContain("management"));
+
+    getLeases("-l \"%1$s#$(cat /sys/class/net/%1$s/ifindex)\"");
+    holders.keySet().forEach(lease -> eventually(() -> assertReachable(lease)));
     relay.stop(service);
     powerOff();
     layout.ports().forEach(port -> SystemCommands.run("ip netns delete " + port.name()));

@@ -89,7 +89,17 @@ public record NeighborProbe(IpCommand ip) {
       Map<Neighbor, String> after = readStates(neighbors);
       return neighbors.stream().filter(one -> !isSilent(after, one)).collect(Collectors.toSet());
     } finally {
-      change("neighbor del %s", neighbors.stream().filter(one -> !before.containsKey(one)));
+      delete(
+          neighbors.stream().filter(one -> !before.containsKey(one)).collect(Collectors.toSet()));
+    }
+  }
+
+  // The kernel only marks an entry as failed if it is in use during its deletion.
+  private void delete(Set<Neighbor> created) throws IOException {
+    if (!created.isEmpty()) {
+      change("neighbor del %s", created.stream());
+      Map<Neighbor, String> left = readStates(created);
+      change("neighbor del %s", created.stream().filter(one -> "FAILED".equals(left.get(one))));
     }
   }
 
