@@ -26,11 +26,9 @@ public final class ReconciliationReporter implements AutoCloseable {
   private final HaMetrics metrics;
   private final SweepReader sweeps;
 
-  @GuardedBy("this")
-  private String text = "last reconciliation: none since the feeder started\n";
+  @GuardedBy("this") private String text = "last reconciliation: none since the feeder started\n";
 
-  @GuardedBy("this")
-  private @Nullable Thread sweepThread;
+  @GuardedBy("this") private @Nullable Thread sweepThread;
 
   /** Waits for the cluster to count the sweep of the resync that has just ended. */
   public interface SweepReader {
@@ -108,8 +106,7 @@ public final class ReconciliationReporter implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void publish(Result result, String removed, String remark) {
+  @GuardedBy("this") private void publish(Result result, String removed, String remark) {
     text = result.format(removed + remark);
     LOG.info(
         "event=kea_corrected updated={} removed={} leases that the reconciliation added or changed,"
@@ -124,8 +121,7 @@ public final class ReconciliationReporter implements AutoCloseable {
     return text;
   }
 
-  @GuardedBy("this")
-  private void stopWaiting() {
+  @GuardedBy("this") private void stopWaiting() {
     if (sweepThread != null) {
       sweepThread.interrupt();
       sweepThread = null;

@@ -35,14 +35,11 @@ public final class SourceObserver {
   private static final int NO_SOURCE = 0;
 
   // By source id, least recently used first.
-  @GuardedBy("this")
-  private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
+  @GuardedBy("this") private final Map<Integer, SourceCounters> sources = new LinkedHashMap<>(16, 0.75f, true);
 
-  @GuardedBy("this")
-  private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
+  @GuardedBy("this") private final LeaseConflictTracker conflictTracker = new LeaseConflictTracker();
 
-  @GuardedBy("this")
-  private SourceCounters statsFor(int source) {
+  @GuardedBy("this") private SourceCounters statsFor(int source) {
     SourceCounters stats = sources.get(source);
     if (stats == null) {
       if (sources.size() >= SOURCES_MAX) {
