@@ -410,15 +410,19 @@ final class ActiveQueryTest {
       other.active = fixture.active;
       other.start();
       feedAll(own, clients, RELAY, NOW);
-      own.at(NOW + 5).tick();
+      own.at(NOW + 15).tick();
       try (RawRequestor requestor = new RawRequestor(other.address(), 4_096)) {
         requestor.send(active(7, lqQuery(3, ANY, option(53, RELAY))));
         assertThat(requestor.read().status()).isZero();
 
-        feedAll(own, clients, OTHER_RELAY, NOW + 10);
+        feedAll(own, clients, OTHER_RELAY, NOW + 20);
 
         Set<String> ended = new HashSet<>();
-        while (ended.size() < 5 * clients) {
+        for (int count = 0; ended.size() < 5 * clients; count++) {
+          // A node ends its subscriptions if cluster time stalls, as it would on a slow machine.
+          if (count % 1_000 == 0) {
+            own.at(NOW + 30 + count / 1_000).tick();
+          }
           Message received = requestor.read();
           assertThat(received.status()).isZero();
           assertThat(received.clientOptions(5)).allMatch(lease -> lease.endsWith("00".repeat(8)));
@@ -437,7 +441,7 @@ final class ActiveQueryTest {
           batch[i].addLeases(address("2001:db8:a::%x:%d".formatted(from + i, lease), 3_600, 7_200));
         }
       }
-      store.at(time).feed(batch);
+      store.at(time + from / 1_000).feed(batch);
     }
   }
 
