@@ -13,8 +13,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Holds the parts of a configuration that tell one Kea server from another. Kea does not report
- * which file it has loaded, and a container's file can name the socket path of a Kea on the host.
+ * Holds the parts of a configuration that identify a Kea server. Kea does not report which file it
+ * has loaded, and a container's file can name the socket path of a Kea on the host.
  *
  * @param subnets empty if they are not all known
  * @param settings the values of each identifying setting, by its name; empty if it is not set
