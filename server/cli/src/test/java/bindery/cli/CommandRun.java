@@ -3,6 +3,7 @@ package bindery.cli;
 import bindery.command.Invocation;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
@@ -10,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import picocli.CommandLine;
 
 /** Runs the {@code bindery} command in-process and holds its exit code and output. */
@@ -24,7 +26,20 @@ public record CommandRun(int exit, String out, String err) {
       Map<String, String> environment, String input, String... arguments) {
     Map<String, String> variables = new HashMap<>(environment);
     InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
-    CommandLine root = root(new Invocation(variables, in, false), arguments);
+    return run(new Invocation(variables, in, false), arguments);
+  }
+
+  /** Runs the command as on a terminal, where the operator types {@code answer}. */
+  public static CommandRun answering(String answer, String... arguments) {
+    InputStream in = new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8));
+    return run(
+        new Invocation(
+            Map.of(), in, OutputStream.nullOutputStream(), false, OptionalInt.empty(), true),
+        arguments);
+  }
+
+  private static CommandRun run(Invocation invocation, String... arguments) {
+    CommandLine root = root(invocation, arguments);
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(out));

@@ -12,6 +12,7 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Gives a command access to its process: environment variables, standard streams and terminal
@@ -21,19 +22,31 @@ import java.util.regex.Pattern;
  * @param out standard output for binary data; text uses picocli's writer
  * @param terminal whether standard error is a terminal, so that progress can be drawn
  * @param columns the terminal width of standard output; empty if it is not a terminal
+ * @param isInteractive whether all three standard streams are a terminal, so that a command may ask
  */
 public record Invocation(
     Map<String, String> environment,
     InputStream in,
     OutputStream out,
     boolean terminal,
-    OptionalInt columns) {
+    OptionalInt columns,
+    boolean isInteractive) {
   private static final Pattern STTY_SIZE = Pattern.compile("\\d+ (\\d+)\\s*");
   private static final int COLUMNS_DEFAULT = 80;
   private static final int STTY_TIMEOUT_SECONDS = 2;
 
   public Invocation {
     environment = Map.copyOf(environment);
+  }
+
+  /** Creates an invocation whose standard input is not a terminal. */
+  public Invocation(
+      Map<String, String> environment,
+      InputStream in,
+      OutputStream out,
+      boolean terminal,
+      OptionalInt columns) {
+    this(environment, in, out, terminal, columns, false);
   }
 
   /** Creates an invocation whose standard output is not a terminal and discards binary data. */
@@ -47,7 +60,8 @@ public record Invocation(
         System.in,
         out,
         isTerminal(descriptorTarget(2)),
-        columnsOf(descriptorTarget(1)));
+        columnsOf(descriptorTarget(1)),
+        IntStream.of(0, 1, 2).allMatch(descriptor -> isTerminal(descriptorTarget(descriptor))));
   }
 
   // The JDK cannot test a single descriptor, but on Linux its link target shows it. Other systems
@@ -85,11 +99,6 @@ public record Invocation(
       Thread.currentThread().interrupt();
       return OptionalInt.of(COLUMNS_DEFAULT);
     }
-  }
-
-  /** Returns whether all three standard streams are a terminal, so that a command may ask. */
-  public boolean isInteractive() {
-    return terminal && columns.isPresent() && isTerminal(descriptorTarget(0));
   }
 
   public Path tempDirectory() {
