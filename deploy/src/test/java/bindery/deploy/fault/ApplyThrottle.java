@@ -1,5 +1,7 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
 import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ThreadReference;
 import com.sun.jdi.VMDisconnectedException;

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
-import bindery.deploy.PackagedProgram.CommandResult;
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.process.FakeTimeClock;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

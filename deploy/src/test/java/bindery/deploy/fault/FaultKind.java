@@ -1,5 +1,7 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.process.LoopDisk;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,9 @@
 package bindery.deploy.fault;
 
 import bindery.apiclient.ApiException;
-import bindery.deploy.PackagedProgram;
 import bindery.deploy.fault.FaultSchedule.Step;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.v1.HashResponse;
 import bindery.v1.StatusResponse;
 import com.google.protobuf.ByteString;

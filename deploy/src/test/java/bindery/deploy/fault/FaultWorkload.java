@@ -1,5 +1,7 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.judge.ConsistencyChecker;
+import bindery.deploy.testbed.process.FaultRunReport;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.util.ArrayList;
 import java.util.List;

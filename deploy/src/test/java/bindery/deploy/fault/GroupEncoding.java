@@ -1,7 +1,8 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.ParsedClientData;
-import bindery.deploy.RawDhcpOption;
+import bindery.deploy.judge.ConsistencyChecker;
+import bindery.deploy.testbed.client.RawDhcpOption;
+import bindery.deploy.testbed.router.ParsedClientData;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.Item;

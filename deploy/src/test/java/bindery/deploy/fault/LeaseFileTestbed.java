@@ -2,9 +2,11 @@ package bindery.deploy.fault;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.PackagedProgram;
-import bindery.deploy.PackagedProgram.CommandResult;
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.process.FaultRunReport;
 import java.util.List;
 
 /**

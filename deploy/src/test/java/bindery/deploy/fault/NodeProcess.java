@@ -1,6 +1,10 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FakeTimeClock;
+import bindery.deploy.testbed.process.LoopDisk;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,6 +1,9 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
+import bindery.deploy.testbed.process.SystemCommands;
 import bindery.v1.StatusResponse;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -9,6 +9,8 @@ import bindery.client.LeasequeryClient;
 import bindery.client.QueryResult;
 import bindery.client.RetryOptions;
 import bindery.client.UnreachableException;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.HostPort;

@@ -1,5 +1,7 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.model.Ipv6Address;
 import bindery.v1.Batch;
 import bindery.v1.EndReason;

@@ -4,8 +4,9 @@ import static bindery.deploy.fault.LeaseFileTestbed.LINK;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.PackagedProgram.CommandResult;
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import bindery.v1.HashResponse;
 import java.io.IOException;
 import java.io.RandomAccessFile;

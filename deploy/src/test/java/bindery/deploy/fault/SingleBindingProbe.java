@@ -1,6 +1,8 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.SocketRequestor;
+import bindery.deploy.judge.ConsistencyChecker;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.v1.Batch;
 import java.io.IOException;
 import java.net.InetSocketAddress;

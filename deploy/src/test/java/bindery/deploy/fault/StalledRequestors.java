@@ -1,6 +1,7 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.SocketRequestor;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.router.SocketRequestor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;

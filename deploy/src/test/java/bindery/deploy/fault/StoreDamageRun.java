@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.base.DurableFiles;
-import bindery.deploy.PackagedProgram;
-import bindery.deploy.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
+import bindery.deploy.testbed.process.LoopDisk;
 import bindery.v1.HashResponse;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -1,6 +1,7 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.process.FaultRunReport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;

@@ -1,5 +1,8 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.judge.ConsistencyChecker;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.v1.Ack;
 import bindery.v1.Batch;
 import bindery.v1.ItemResult;

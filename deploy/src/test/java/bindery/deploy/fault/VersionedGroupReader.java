@@ -1,7 +1,10 @@
 package bindery.deploy.fault;
 
-import bindery.deploy.ParsedClientData;
-import bindery.deploy.SocketRequestor;
+import bindery.deploy.judge.ConsistencyChecker;
+import bindery.deploy.testbed.network.SimulatedNetwork;
+import bindery.deploy.testbed.process.FaultRunReport;
+import bindery.deploy.testbed.router.ParsedClientData;
+import bindery.deploy.testbed.router.SocketRequestor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;

@@ -3,8 +3,8 @@ package bindery.deploy.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.DocCommands;
-import bindery.deploy.PackageInstaller;
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.PackageInstaller;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package bindery.deploy.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.DocCommands;
+import bindery.deploy.testbed.DocCommands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,9 +3,9 @@ package bindery.deploy.install;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.DocCommands;
-import bindery.deploy.SocketRequestor;
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.SocketRequestor;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;

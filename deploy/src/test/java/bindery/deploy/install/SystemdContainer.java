@@ -2,7 +2,7 @@ package bindery.deploy.install;
 
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

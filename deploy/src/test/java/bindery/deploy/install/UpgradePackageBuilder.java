@@ -1,6 +1,6 @@
 package bindery.deploy.install;
 
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

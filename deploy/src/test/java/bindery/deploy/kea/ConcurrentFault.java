@@ -1,6 +1,9 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaHaPair;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.util.Locale;
 
 /**

@@ -3,8 +3,14 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.ParsedClientData;
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.monitoring.PrometheusProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.NodeLeaseQueries;
+import bindery.deploy.testbed.router.ParsedClientData;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;

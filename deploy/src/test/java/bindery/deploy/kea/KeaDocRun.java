@@ -2,7 +2,12 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.DocCommands;
+import bindery.deploy.judge.WarningMonitor;
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,10 @@
 package bindery.deploy.kea;
 
 import bindery.deploy.kea.RandomProcessKiller.Victim;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
 
 /**

@@ -1,6 +1,7 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.NamespaceRunner;
+import bindery.deploy.testbed.kea.KeaRunParameters;
+import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

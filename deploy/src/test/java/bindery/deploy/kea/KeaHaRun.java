@@ -2,7 +2,13 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.judge.StoredReplyChecker;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.kea.KeaProcess;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

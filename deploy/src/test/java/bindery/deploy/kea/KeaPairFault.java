@@ -1,6 +1,11 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.kea.KeaHaPair;
+import bindery.deploy.testbed.kea.KeaHaStates;
+import bindery.deploy.testbed.kea.KeaHostNamespaces;
+import bindery.deploy.testbed.kea.KeaProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Locale;

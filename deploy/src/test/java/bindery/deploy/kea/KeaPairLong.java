@@ -1,6 +1,8 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.fault.NamespaceRunner;
+import bindery.deploy.testbed.kea.KeaRunParameters;
+import bindery.deploy.testbed.kea.KeaVersion;
+import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;

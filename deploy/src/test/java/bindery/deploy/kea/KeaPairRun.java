@@ -1,5 +1,12 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.judge.IdleLeaseMonitor;
+import bindery.deploy.judge.WarningMonitor;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.kea.KeaHaMode;
+import bindery.deploy.testbed.kea.KeaHaPair;
+import bindery.deploy.testbed.kea.KeaLeaseBackend;
+import bindery.deploy.testbed.kea.KeaVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -3,6 +3,11 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

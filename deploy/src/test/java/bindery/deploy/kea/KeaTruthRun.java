@@ -3,6 +3,17 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.judge.AnswerJudge;
+import bindery.deploy.judge.GrantLedger;
+import bindery.deploy.judge.HistoryJudge;
+import bindery.deploy.testbed.client.SubscriberLine;
+import bindery.deploy.testbed.client.SubscriberPopulation;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaProcess;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.kea.KeaVersion;
+import bindery.deploy.testbed.kea.SubscriberNetwork;
+import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.v1.UnknownInterval;
 import java.io.IOException;
 import java.nio.file.Path;

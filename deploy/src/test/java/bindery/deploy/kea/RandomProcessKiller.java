@@ -1,5 +1,9 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -3,8 +3,15 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.PackagedProgram.CommandResult;
-import bindery.deploy.fault.SystemCommands;
+import bindery.deploy.judge.WarningMonitor;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaProcess;
+import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,13 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.relay.SingleNodeRelay.awaitLog;
-import static bindery.deploy.relay.SingleNodeRelay.eventually;
+import static bindery.deploy.testbed.router.SingleNodeRelay.awaitLog;
+import static bindery.deploy.testbed.router.SingleNodeRelay.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.fault.SystemCommands;
-import bindery.deploy.kea.RestartableProcess;
 import bindery.deploy.relay.RouterLayout.Port;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;

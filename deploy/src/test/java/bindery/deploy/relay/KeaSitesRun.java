@@ -2,6 +2,7 @@ package bindery.deploy.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

@@ -1,6 +1,7 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.PackagedProgram;
-import bindery.deploy.fault.NamespaceRunner;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,13 +1,14 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.relay.SingleNodeRelay.awaitLog;
-import static bindery.deploy.relay.SingleNodeRelay.eventually;
-import static bindery.deploy.relay.SingleNodeRelay.hop;
-import static bindery.deploy.relay.SingleNodeRelay.page;
-import static bindery.deploy.relay.SingleNodeRelay.port;
+import static bindery.deploy.testbed.router.SingleNodeRelay.awaitLog;
+import static bindery.deploy.testbed.router.SingleNodeRelay.eventually;
+import static bindery.deploy.testbed.router.SingleNodeRelay.hop;
+import static bindery.deploy.testbed.router.SingleNodeRelay.page;
+import static bindery.deploy.testbed.router.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;

@@ -3,8 +3,9 @@ package bindery.deploy.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.fault.SystemCommands;
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.RelayTestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,8 @@ package bindery.deploy.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.router.RelayTestNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

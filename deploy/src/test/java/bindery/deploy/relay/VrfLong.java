@@ -2,8 +2,8 @@ package bindery.deploy.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.PackageInstaller;
-import bindery.deploy.PackagedProgram;
+import bindery.deploy.testbed.PackageInstaller;
+import bindery.deploy.testbed.PackagedProgram;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

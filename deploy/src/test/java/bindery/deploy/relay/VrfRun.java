@@ -1,10 +1,11 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.relay.SingleNodeRelay.hop;
-import static bindery.deploy.relay.SingleNodeRelay.port;
+import static bindery.deploy.testbed.router.SingleNodeRelay.hop;
+import static bindery.deploy.testbed.router.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.kea.RestartableProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.file.Path;
 import java.util.List;
 

@@ -1,0 +1,5 @@
+/** Tests the contents of the package and its launcher. */
+@NullMarked
+package bindery.deploy.distribution;
+
+import org.jspecify.annotations.NullMarked;

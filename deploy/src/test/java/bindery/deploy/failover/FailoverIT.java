@@ -1,0 +1,17 @@
+package bindery.deploy.failover;
+
+import bindery.deploy.testbed.process.NamespaceRunner;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the packaged HAProxy and keepalived configurations with the real programs. */
+final class FailoverIT {
+  private static final long MINUTES_MAX = 15;
+
+  @Test
+  void relayWithOneAddress_isAnsweredThroughALeaderRestartAndFailures(@TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(FailoverRun.class, MINUTES_MAX, directory.toString(), "1");
+  }
+}

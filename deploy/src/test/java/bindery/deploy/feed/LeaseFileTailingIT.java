@@ -1,0 +1,179 @@
+package bindery.deploy.feed;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.deploy.testbed.router.SocketRequestor.Answer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests {@code bindery feed kea-csv --follow} on a lease file that is continuously written and
+ * cleaned up, while the tailer and a node are killed. At the end every node must hold exactly the
+ * leases in the file.
+ */
+final class LeaseFileTailingIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final long SEED = 20_261_128L;
+
+  @TempDir private static Path directory;
+
+  private static PackagedProgram program;
+  private static DevClusterProcess cluster;
+  private static final List<Process> tailers = new ArrayList<>();
+
+  @BeforeAll
+  static void startCluster() throws Exception {
+    program = PackagedProgram.unpack(directory);
+    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+  }
+
+  @AfterAll
+  static void stopCluster() throws InterruptedException {
+    for (Process tailer : tailers) {
+      tailer.destroyForcibly().waitFor();
+    }
+    cluster.close();
+  }
+
+  private static Process startTailer(Path leases, Path config) throws IOException {
+    Process started =
+        program.start(
+            directory.resolve("follow.log"),
+            List.of(),
+            "feed",
+            "kea-csv",
+            leases.toString(),
+            "--follow",
+            "--source",
+            "kea1",
+            "--position",
+            directory.resolve("position").toString(),
+            "--kea-config",
+            config.toString(),
+            "--server",
+            cluster.apiAddress(1),
+            "--server",
+            cluster.apiAddress(2),
+            "--server",
+            cluster.apiAddress(3));
+    tailers.add(started);
+    return started;
+  }
+
+  private static String log() throws IOException {
+    return Files.readString(directory.resolve("follow.log"));
+  }
+
+  private static long countLogLines(String text) throws IOException {
+    return log().lines().filter(line -> line.contains(text)).count();
+  }
+
+  private static void awaitLogged(String text, long times) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(countLogLines(text)).as(log()).isGreaterThanOrEqualTo(times));
+  }
+
+  /** Waits until the saved position changes. */
+  private static void awaitPositionSaved() throws IOException {
+    Path position = directory.resolve("position");
+    String before = Files.exists(position) ? Files.readString(position) : "";
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions() // absent during a resync
+        .until(() -> !Files.readString(position).equals(before));
+  }
+
+  /** Waits until the saved position refers to the file that Kea currently writes. */
+  private static void awaitPositionInCurrentFile(Path leases) {
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(
+            () ->
+                Files.readString(directory.resolve("position"))
+                    .contains("inode " + Files.getAttribute(leases, "unix:ino")));
+  }
+
+  private static Map<String, String> leasesAt(int node) throws IOException {
+    byte[] link = InetAddress.getByName("2001:db8:c::1").getAddress();
+    Answer answer =
+        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(link, false));
+    assertThat(answer.status()).isZero();
+    Map<String, String> leases = new TreeMap<>();
+    answer
+        .clientData()
+        .forEach(
+            data ->
+                assertThat(leases.put(data.client(), String.join(" ", data.leases().keySet())))
+                    .isNull());
+    return leases;
+  }
+
+  @Test
+  void follow_withCleanupsAndKills_matchesLeaseFile() throws Exception {
+    Path leases = directory.resolve("kea-leases6.csv");
+    Path config = directory.resolve("kea-dhcp6.conf");
+    Files.writeString(
+        config,
+        "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": 1, \"subnet\": \"2001:db8:c::/64\" } ] } }");
+    KeaLeaseFileWriter kea = KeaLeaseFileWriter.start(leases, SEED);
+    Process tailer = startTailer(leases, config);
+    awaitPositionSaved();
+    for (int i = 0; i < 4; i++) {
+      tailer.destroyForcibly().waitFor();
+      tailer = startTailer(leases, config);
+      awaitPositionSaved();
+      awaitPositionSaved();
+    }
+    cluster.kill9(1);
+    awaitPositionSaved(); // through another node
+    tailer.destroyForcibly().waitFor();
+    cluster.restart(1);
+    tailer = startTailer(leases, config);
+    awaitPositionSaved();
+
+    kea.disableCleanup();
+    awaitPositionInCurrentFile(leases);
+    tailer.destroy();
+    assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(tailer.exitValue()).as(log()).isZero();
+    long before = countLogLines("resuming from");
+    tailer = startTailer(leases, config);
+    awaitLogged("resuming from", before + 1);
+    kea.stop();
+
+    cluster.awaitReady(1);
+    Map<String, String> expected = kea.expectedLeases();
+    assertThat(expected).hasSizeGreaterThan(1_000);
+    for (int node = 1; node <= 3; node++) {
+      int nodeNumber = node;
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(() -> assertThat(leasesAt(nodeNumber)).isEqualTo(expected));
+    }
+    assertThat(kea.cleanupCount())
+        .as("lease file cleanups in " + kea.rowCount() + " rows")
+        .isGreaterThan(1);
+    tailer.destroy();
+    assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(log()).doesNotContain("malformed 1").doesNotContain("rejected 1");
+  }
+}

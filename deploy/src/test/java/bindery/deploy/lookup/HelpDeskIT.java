@@ -1,0 +1,256 @@
+package bindery.deploy.lookup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.monitoring.BrowserTab;
+import bindery.deploy.testbed.process.RestartableProcess;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests the jobs of a help desk and an abuse desk, in Chromium and on the command line. Anna has
+ * released her prefix, and Kea has given it to Ben with her hardware address.
+ *
+ * <p>With {@code -Dpages.write=true}, it also writes the manual's picture of the console.
+ */
+final class HelpDeskIT {
+  private static final String PREFIX = "3fff:0:0:100::/56";
+  private static final Router ANNA = new Router("02:00:5e:00:53:07", "fritz-7", "ge-0/0/7");
+  private static final Router BEN = new Router("02:00:5e:00:53:09", "gateway-9", "ge-0/0/9");
+  private static final String HEADER =
+      "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
+          + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context\n";
+
+  @TempDir private static Path directory;
+  private static PackagedProgram program;
+  private static DevClusterProcess cluster;
+  private static RestartableProcess feeder;
+  private static BrowserTab tab;
+  private static Instant abuse;
+  private static Instant handover;
+
+  private record Router(String mac, String hostname, String line) {
+    String duid() {
+      return "00030001" + mac.replace(":", "");
+    }
+
+    String row(long cltt, int valid) {
+      String relay =
+"""
+{"ISC":{"relay-info":[{"hop":0,"link":"2001:db8:a::1","peer":"fe80::1","options":"0x0012%04x%s"}]}}\
+"""
+              .formatted(
+                  line.length(),
+                  HexFormat.of().formatHex(line.getBytes(StandardCharsets.US_ASCII)));
+      return "3fff:0:0:100::,00:03:00:01:%s,%d,%d,1,%d,2,1,56,0,0,%s.example.net.,%s,%d,%s\n"
+          .formatted(
+              mac,
+              valid,
+              cltt + valid,
+              valid,
+              hostname,
+              ANNA.mac,
+              valid == 0 ? 3 : 0,
+              relay.replace(",", "&#x2c"));
+    }
+  }
+
+  @BeforeAll
+  static void start() throws Exception {
+    program = PackagedProgram.unpack(directory);
+    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    assertThat(run("link", "put", "access", "2001:db8:a::/64").exitCode()).isZero();
+    Path file = Files.writeString(directory.resolve("leases.csv"), HEADER);
+    feeder =
+        new RestartableProcess(
+            "feeder",
+            program.commandLine(
+                "feed",
+                "kea-csv",
+                file.toString(),
+                "--follow",
+                "--source=kea1",
+                "--server=" + cluster.apiAddress(1)),
+            Map.of("XDG_STATE_HOME", directory.toString()),
+            directory.resolve("feeder.log"));
+    feeder.start();
+    awaitExitCode(4, "lease", "history", PREFIX, "--at=now");
+    abuse = Instant.now();
+    Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
+    tab =
+        BrowserTab.open(
+            directory.resolve("browser"), "http://127.0.0.1:" + cluster.httpPort(1) + "/");
+    tab.saveDownloadsIn(directory);
+    awaitExitCode(0, "lease", "history", PREFIX, "--at=2s ago");
+    // The release and the next grant must fall into one minute.
+    handover =
+        await()
+            .atMost(ReadinessPoller.READY_TIMEOUT)
+            .until(
+                Instant::now,
+                now -> now.getEpochSecond() % 60 > 1 && now.getEpochSecond() % 60 < 55);
+    Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 0), StandardOpenOption.APPEND);
+    Instant granted = handover.plusSeconds(4);
+    awaitExitCode(4, "lease", "find", PREFIX);
+    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> Instant.now().isAfter(granted));
+    Files.writeString(file, BEN.row(granted.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
+    awaitExitCode(0, "lease", "find", BEN.hostname());
+    tab.awaitText("#state", "Cluster healthy");
+  }
+
+  @AfterAll
+  static void stop() {
+    tab.close();
+    feeder.close();
+    cluster.close();
+  }
+
+  private static CommandResult run(String... arguments) {
+    return program.run(
+        Stream.concat(Stream.of(arguments), Stream.of("--server=" + cluster.apiAddress(1)))
+            .toArray(String[]::new));
+  }
+
+  private static void awaitExitCode(int code, String... arguments) {
+    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> run(arguments).exitCode() == code);
+  }
+
+  private static void search(String value) throws Exception {
+    tab.type("#search-value", value);
+    tab.pressEnter();
+  }
+
+  private static void checkScreens(String job) throws Exception {
+    for (int width : new int[] {360, 1_200}) {
+      tab.setScreen(width, /* isDark= */ false);
+      tab.awaitTrue("innerWidth == " + width);
+      tab.awaitTrue(
+          "[...document.querySelectorAll('html, :has(> table)')].every(box => box.scrollWidth <= box.clientWidth)");
+      tab.screenshot(Path.of("target", "console-" + job + "-" + width + ".png"), "#search");
+    }
+    assertThat(tab.errors()).isEmpty();
+  }
+
+  /** Saves the result of an area of the page, and returns the XML of its sheet. */
+  private static String save(String area, String name) throws Exception {
+    tab.evaluate("document.querySelector('" + area + " .actions :last-child').click()");
+    Path file = directory.resolve(name);
+    await()
+        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .until(() -> Files.exists(file) && Files.size(file) > 0);
+    try (ZipFile zip = new ZipFile(file.toFile())) {
+      return new String(
+          zip.getInputStream(zip.getEntry("xl/worksheets/sheet1.xml")).readAllBytes(),
+          StandardCharsets.UTF_8);
+    } finally {
+      Files.delete(file);
+    }
+  }
+
+  @Test
+  void onlineSubscriber_isShownWithTheOwnMacAddress() throws Exception {
+    search(BEN.hostname());
+
+    tab.awaitText("#search-status", "1 lease for host name gateway-9.");
+    assertThat(tab.text("#search-results"))
+        .contains(PREFIX, BEN.mac(), BEN.line())
+        .doesNotContain(ANNA.mac());
+    tab.awaitText("#timeline-table", "still held", "released");
+    checkScreens("online");
+    if (Boolean.getBoolean("pages.write")) {
+      tab.screenshot(Path.of("../docs/console.png"), "#search");
+    }
+    assertThat(save("#search-status", "bindery-leases.xlsx"))
+        .contains(PREFIX, BEN.mac())
+        .doesNotContain(ANNA.mac());
+    assertThat(cluster.log(1)).containsPattern("event=lookup by=http-spreadsheet .*gateway-9");
+    assertThat(run("lease", "find", BEN.mac()).err())
+        .isEqualTo("1 lease found for MAC address " + BEN.mac() + "\n");
+  }
+
+  @Test
+  void offlineSubscriber_isShownWithTheLastLease() throws Exception {
+    search(ANNA.mac());
+
+    tab.awaitText("#search-status", "No current lease for MAC address " + ANNA.mac() + ".");
+    assertThat(tab.text("#search-results")).contains(PREFIX, ANNA.line(), "released");
+    tab.evaluate("document.querySelector('#search-status button').click()");
+    tab.awaitText("#timeline-table", PREFIX, "no lease");
+    assertThat(tab.text("#search")).doesNotContain(BEN.duid());
+    checkScreens("offline");
+    assertThat(save("#search-status", "bindery-leases.xlsx")).contains(ANNA.line(), "released");
+
+    CommandResult found = run("lease", "find", ANNA.hostname());
+    assertThat(found.exitCode()).isEqualTo(4);
+    assertThat(found.out()).contains("LAST LEASE", PREFIX, ANNA.line(), "released");
+    assertThat(run("lease", "history", ANNA.mac()).out())
+        .contains(PREFIX, "released")
+        .doesNotContain(BEN.duid());
+  }
+
+  @Test
+  void abuseReport_withoutSeconds_namesBothHoldersOfThatMinute() throws Exception {
+    String minute =
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.US)
+            .format(handover.atOffset(ZoneOffset.UTC));
+    search("3fff:0:0:1ab::5 " + minute + " UTC");
+
+    tab.awaitText(
+        "#timeline-status", "it was held by " + ANNA.duid() + " and " + BEN.duid(), "exact second");
+    checkScreens("minute");
+    assertThat(save("#timeline-status", "bindery-history.xlsx"))
+        .contains(
+            ANNA.duid(),
+            BEN.duid(),
+            "Holders of 3fff:0:0:1ab::5",
+            minute.replace(' ', 'T') + ":00Z to ",
+            "Certainty",
+            "Asked at",
+            "exact second");
+    CommandResult history = run("lease", "history", "3fff:0:0:1ab::5", "--at=" + minute + " UTC");
+    assertThat(history.out()).contains(ANNA.duid(), BEN.duid());
+    assertThat(history.err()).contains("the holder changed at");
+
+    tab.type("#timeline-from", minute);
+    tab.pressEnter();
+    tab.awaitText("#timeline-status", "has no zone");
+  }
+
+  @Test
+  void abuseReport_namesOnlyTheHolderOfThatTime() throws Exception {
+    search("3fff:0:0:1ab::5 at 2026-03-17 14:00");
+    tab.awaitText("#timeline-status", "has no zone", "2026-03-17 14:00 UTC");
+    String logged =
+        DateTimeFormatter.ofPattern("dd/MMM/yyyy:HH:mm:ss Z", Locale.US)
+            .format(abuse.atOffset(ZoneOffset.ofHours(-5)));
+
+    search("3fff:0:0:1ab::5 - - [" + logged + "] \"POST /login HTTP/1.1\" 401 17");
+
+    tab.awaitText(
+        "#timeline-status", "it was held by " + ANNA.duid(), "within a minute of this time");
+    assertThat(tab.text("#search")).contains(ANNA.line()).doesNotContain(BEN.duid());
+    checkScreens("abuse");
+    assertThat(save("#timeline-status", "bindery-history.xlsx"))
+        .contains(ANNA.duid())
+        .doesNotContain(BEN.duid());
+  }
+}

@@ -1,0 +1,150 @@
+package bindery.deploy.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.feeder.JsonPutLines;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the commands of docs/operate.md in order against three packaged nodes. It checks their
+ * output and that the nodes log valid JSON.
+ */
+final class OperateDocIT {
+  private static final Path DOC = Path.of("..", "docs", "operate.md");
+  private static final Pattern SERVER = Pattern.compile("--server n([1-4])");
+  private static final long TIMEOUT_SECONDS = 240;
+  private static final int LINES = 50;
+
+  @TempDir private static Path directory;
+
+  private final Path restored = directory.resolve("restored");
+  // The node that currently plays n3.
+  private int nodePlayingN3 = 3;
+
+  // Replaces the document's names, ports and directories with those of the test.
+  private String toTestEnvironment(String commands, DevClusterProcess cluster) {
+    return SERVER
+        .matcher(commands)
+        .replaceAll(
+            name -> {
+              int node = Integer.parseInt(name.group(1));
+              return "--server " + cluster.apiAddress(node == 3 ? nodePlayingN3 : node);
+            })
+        .replace("10.0.0.4:5471", cluster.raftAddress(4))
+        .replace("/var/lib/bindery/restored", restored.toString());
+  }
+
+  // Replaces the test's ports and directories in the output with those of the document.
+  private String toDocEnvironment(String printed, DevClusterProcess cluster) {
+    String text = printed.replace(restored.toString(), "/var/lib/bindery/restored");
+    for (int node = 1; node <= 4; node++) {
+      text = text.replace(cluster.raftAddress(node), "10.0.0." + node + ":5471");
+    }
+    return text;
+  }
+
+  private static String run(PackagedProgram program, String commands) throws Exception {
+    Path out = Files.createTempFile(directory, "page", ".out");
+    ProcessBuilder shell =
+        new ProcessBuilder("bash", "-euo", "pipefail", "-c", commands)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .redirectInput(Path.of("/dev/null").toFile())
+            .redirectOutput(out.toFile());
+    shell.environment().merge("PATH", program.binDirectory() + ":", (path, first) -> first + path);
+    Process process = shell.start();
+    if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      process.destroyForcibly();
+      throw new AssertionError("timed out: " + commands + "\n" + Files.readString(out));
+    }
+    String output = Files.readString(out, StandardCharsets.UTF_8);
+    assertThat(process.exitValue()).as(commands + output).isZero();
+    return output;
+  }
+
+  @Test
+  void documentedCommands_produceDocumentedOutput() throws Exception {
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    try (DevClusterProcess cluster =
+        DevClusterProcess.start(program, directory.resolve("cluster"), "BINDERY_LOG_FORMAT=json")) {
+      program.runSuccessfully(
+          "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+      cluster.feed(1, JsonPutLines.of(0, LINES));
+      String caDirectory = directory.resolve("bindery-ca").toString();
+      program.runSuccessfully("cert", "ca", "--cluster", "edge-north", "--dir", caDirectory);
+      program.runSuccessfully("cert", "node", "n3", "--dir", caDirectory);
+      List<String> outputs = new ArrayList<>();
+      for (DocCommands.Step block : DocCommands.read(DOC)) {
+        assertThat(block.target())
+            .as(block.commands())
+            .isIn(
+                "cluster",
+                "systemd",
+                "stopped",
+                "backup",
+                "exporter",
+                "export",
+                "kea",
+                "temporary");
+        if (!block.target().equals("cluster")) {
+          continue;
+        }
+        boolean replaces = block.commands().contains("member replace");
+        if (replaces) {
+          cluster.kill9(3); // The document assumes that n3 is lost and that a new machine is ready.
+          cluster.startJoiningMember(4);
+          cluster.awaitListening(4);
+        }
+        outputs.add(run(program, toTestEnvironment(block.commands(), cluster)));
+        block.assertOutput(toDocEnvironment(outputs.get(outputs.size() - 1), cluster));
+        if (replaces) {
+          nodePlayingN3 = 4;
+          cluster.awaitServing(4);
+        }
+      }
+      assertThat(outputs).hasSize(7);
+      assertThat(outputs.get(0)).contains("n1", "n2", "n3", "leader", "HASH", "json@50");
+      assertThat(outputs.get(1)).isNotBlank();
+      assertThat(outputs.get(2)).contains("n4").doesNotContain("learner");
+      assertThat(outputs.get(3)).contains("bindery-ca/ca.crl", "n3: revoked");
+      assertThat(outputs.get(4)).contains("leases " + LINES);
+      assertThat(outputs.get(5)).contains("leases " + LINES);
+      program.runSuccessfully("snapshot", "verify", restored.toString());
+      assertThat(outputs.get(6)).contains("at level");
+
+      for (int node : List.of(1, 2, 4)) {
+        assertJsonLog(cluster.log(node));
+      }
+    }
+  }
+
+  private static void assertJsonLog(String log) {
+    ObjectMapper json = new ObjectMapper();
+    List<String> lines = log.lines().toList();
+    assertThat(lines).hasSizeGreaterThan(5);
+    for (String line : lines) {
+      try {
+        JsonNode event = json.readTree(line);
+        assertThat(event.get("formattedMessage").asText()).as(line).isNotBlank();
+        assertThat(event.get("timestamp").asLong()).as(line).isPositive();
+        assertThat(event.get("level").asText()).as(line).isIn("INFO", "WARN", "ERROR");
+      } catch (JsonProcessingException e) {
+        throw new AssertionError("not JSON: " + line, e);
+      }
+    }
+  }
+}

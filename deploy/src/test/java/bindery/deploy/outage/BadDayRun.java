@@ -1,0 +1,346 @@
+package bindery.deploy.outage;
+
+import static java.util.stream.Collectors.counting;
+import static java.util.stream.Collectors.groupingBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.kea.KeaHostNamespaces;
+import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.process.SimulatedTime;
+import bindery.deploy.testbed.router.BootedRouter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * Plays one {@link BadDay} in private namespaces: {@code BadDayRun DIRECTORY DAY LAUNCHER}. An
+ * empty launcher selects this build. Routers boot after the last event, and again after everything
+ * is repaired. The day ends with a backup and its restore.
+ */
+final class BadDayRun {
+  /** Time skips in steps that are too small for the cluster to take them for an outage. */
+  static final Duration STEP = Duration.ofSeconds(30);
+
+  // Longer than the time for which the cluster trusts a clock report.
+  private static final Duration BETWEEN_EVENTS = Duration.ofMinutes(2);
+  private static final Duration OUTAGE = Duration.ofMinutes(6);
+  private static final Duration LARGE_CLOCK_ERROR = Duration.ofHours(2);
+  // Less than a lifetime, so that Kea regards only some of the live leases as expired.
+  private static final Duration SMALL_CLOCK_ERROR = Duration.ofMinutes(20);
+  // P-28 promises right answers two minutes after the clocks are steady.
+  private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
+  // In real time. A node saves its commit index every second.
+  private static final Duration COMMIT_INDEX_DELAY = Duration.ofSeconds(2);
+  private static final long DAY_TIMEOUT_MINUTES = 15;
+  private static final int NEW_CUSTOMERS_PER_STEP = 2;
+  private static final int EARLY_CUSTOMERS = 10;
+
+  private final long startNanos = System.nanoTime();
+  private final SimulatedTime time = new SimulatedTime();
+  private final List<BadDayKeaHost> hosts = new ArrayList<>();
+  private final BadDayKeaHost primary;
+  private final BadDayCluster cluster;
+  private final BadDayCustomers customers;
+  private final RouteOracle oracle;
+  private final RouteJudge judge;
+
+  private BadDayRun(BadDay day, PackagedProgram program, Path directory) throws IOException {
+    KeaHostNamespaces.create(day.setup().serverCount());
+    BootedRouter.createPorts();
+    for (int number = 1; number <= day.setup().serverCount(); number++) {
+      hosts.add(new BadDayKeaHost(program, directory, day, number, time));
+    }
+    primary = hosts.get(0);
+    cluster = new BadDayCluster(program, directory, day, time);
+    customers = new BadDayCustomers(time, day);
+    oracle = new RouteOracle(day, time, customers, cluster, hosts);
+    judge = new RouteJudge(program, directory, cluster, oracle);
+  }
+
+  /**
+   * Runs a day in a new process, and prints its result. The property {@code days.launcher} selects
+   * another installation.
+   */
+  static void launch(String name, Path directory) throws Exception {
+    System.out.println("day " + name + ": " + BadDay.named(name));
+    String result =
+        "FAILED; logs: %s; replay: deploy/fault days %s"
+            .formatted(directory, name.matches("\\d+") ? "1 " + name : name);
+    try {
+      NamespaceRunner.run(
+          BadDayRun.class,
+          DAY_TIMEOUT_MINUTES,
+          directory.toString(),
+          name,
+          System.getProperty("days.launcher", ""));
+      result = "passed";
+    } finally {
+      System.out.println("day " + name + ": " + result);
+    }
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    Path directory = Path.of(arguments[0]);
+    BadDay day = BadDay.named(arguments[1]);
+    PackagedProgram program =
+        arguments[2].isEmpty()
+            ? PackagedProgram.unpack(directory)
+            : PackagedProgram.ofLauncher(Path.of(arguments[2]), directory);
+    new BadDayRun(day, program, directory).run(day);
+  }
+
+  /** Begins a wait that polls in the calling thread. */
+  static ConditionFactory waitFor(String what) {
+    return await(what)
+        .atMost(WAIT_TIMEOUT)
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofMillis(200));
+  }
+
+  private void run(BadDay day) throws IOException, InterruptedException {
+    // Kea first runs alone, so that it has leases of every age.
+    startKeaServers();
+    pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
+    cluster.startAll();
+    hosts.forEach(BadDayKeaHost::resync);
+    judge.awaitDelivery();
+    if (day.has(BadDay.Feature.HAPROXY)) {
+      judge.startProxy();
+    }
+    if (day.has(BadDay.Feature.RUNNING_ROUTER)) {
+      judge.startRunningRouter();
+    }
+    for (BadDayEvent event : day.events()) {
+      log(event.toString());
+      play(event);
+      pass(BETWEEN_EVENTS);
+      judge.judgeRunningRouter();
+    }
+    // Only after this wait could HAProxy turn to Kea too early.
+    if (day.has(BadDay.Feature.HAPROXY)
+        && primary.isKeaRunning()
+        && cluster.hasQuorum()
+        && !oracle.isFed()) {
+      cluster.awaitSourcesDisconnected();
+    }
+    log("routers boot: " + expectation());
+    judge.judgeDuringFailure();
+    log("repair");
+    repair();
+    log("routers boot: " + expectation() + ", " + oracle.ended().size() + " ended");
+    judge.judgeAfterRepair();
+    log("backup");
+    cluster.checkBackup();
+    log("done");
+  }
+
+  private void play(BadDayEvent event) throws IOException, InterruptedException {
+    switch (event) {
+      case CLUSTER_OUTAGE -> {
+        passOutage();
+        cluster.startAll();
+      }
+      case ONLY_ONE_NODE_RETURNS -> restartOneNodeAlone();
+      case LEADER_LOSES_POWER -> cluster.killLeader();
+      case KEA_LOSES_POWER -> hosts.forEach(BadDayKeaHost::powerOff);
+      case PRIMARY_LOSES_POWER -> primary.powerOff();
+      case NODE_CLOCKS_AHEAD -> cluster.clock().setError(LARGE_CLOCK_ERROR);
+      case NODE_CLOCKS_BEHIND -> cluster.clock().setError(LARGE_CLOCK_ERROR.negated());
+      case KEA_CLOCK_AHEAD -> primary.clock().setError(SMALL_CLOCK_ERROR);
+      case KEA_CLOCK_BEHIND -> primary.clock().setError(SMALL_CLOCK_ERROR.negated());
+      case KEA_BOOTS_AHEAD -> {
+        primary.powerOff();
+        grantWhileAhead();
+        primary.clock().setError(Duration.ZERO);
+      }
+      case KEA_STOPS_WHILE_AHEAD -> {
+        grantWhileAhead();
+        primary.killKea();
+        primary.clock().setError(Duration.ZERO);
+      }
+      case STANDBY_CLOCK_AHEAD -> {
+        hosts.get(1).clock().setError(LARGE_CLOCK_ERROR);
+        primary.awaitHaState("terminated");
+        hosts.forEach(BadDayKeaHost::resync);
+      }
+      case FEEDERS_STOP -> hosts.forEach(BadDayKeaHost::killFeeders);
+      case LONG_FEEDER_OUTAGE -> passLongFeederOutage();
+      case FEEDERS_LOSE_STATE -> {
+        hosts.forEach(BadDayKeaHost::killFeeders);
+        hosts.forEach(BadDayKeaHost::deleteFeederState);
+        hosts.forEach(BadDayKeaHost::resync);
+      }
+      case UNLOADED_CONFIGURATION -> primary.saveConfig(BootedRouter.PORTS.subList(0, 1));
+      case SHARED_NETWORK_SPLIT -> {
+        for (BadDayKeaHost host : hosts) {
+          host.config().separatePorts();
+          host.killKea();
+          host.startKea();
+          awaitPair();
+        }
+      }
+      case LEASE_FILE_LOST -> loseLeaseFile();
+      case PREFIX_LENGTH_CHANGES -> changePrefixLength();
+      case RESTORE -> restore();
+      case NEW_SOURCE -> {
+        primary.addFeeder("second", false);
+        primary.resync();
+      }
+      case RETIRED_SOURCE -> {
+        for (BadDayKeaHost host : hosts) {
+          host.replaceFeeders("successor");
+          host.resync();
+        }
+      }
+    }
+  }
+
+  private void passOutage() throws IOException {
+    cluster.killAll();
+    judge.judgeFallbackToKea();
+    pass(OUTAGE);
+  }
+
+  private void passLongFeederOutage() throws IOException, InterruptedException {
+    hosts.forEach(BadDayKeaHost::killFeeders);
+    cluster.awaitSourcesDisconnected();
+    while (oracle.unfedSeconds() < BadDayKeaConfig.LIFETIME.plus(OUTAGE).toSeconds()) {
+      judge.judgeWithoutFeeders();
+      pass(Duration.ofMinutes(1));
+    }
+    hosts.forEach(BadDayKeaHost::startFeeders);
+    judge.awaitDelivery();
+  }
+
+  private void restartOneNodeAlone() throws IOException {
+    KeaTestbedNode survivor = cluster.runningNodes().get(0);
+    waitFor("the stored grants to age").during(COMMIT_INDEX_DELAY).until(cluster::hasQuorum);
+    oracle.recordCommitIndexSaved();
+    pass(STEP);
+    passOutage();
+    cluster.start(survivor);
+  }
+
+  // The second grant follows the feeder's report of the wrong clock, and so confirms it.
+  private void grantWhileAhead() throws IOException {
+    primary.clock().setError(LARGE_CLOCK_ERROR);
+    primary.startKea();
+    customers.add(primary);
+    primary.startFeeders();
+    judge.awaitDelivery();
+    primary.resync();
+    customers.add(primary);
+    judge.awaitDelivery();
+  }
+
+  private void loseLeaseFile() throws IOException {
+    primary.powerOff();
+    primary.deleteLeaseFile();
+    oracle.recordLostLeaseFile();
+    primary.startKea();
+    customers.add(primary);
+    primary.resync();
+  }
+
+  // Some customers return before the resync whose sweep is held, and most after it.
+  private void changePrefixLength() throws IOException {
+    hosts.forEach(BadDayKeaHost::powerOff);
+    for (BadDayKeaHost host : hosts) {
+      host.deleteLeaseFile();
+      host.config().changePrefixLength();
+    }
+    time.skip(STEP);
+    startKeaServers();
+    List<Integer> returning = customers.changePrefixLength();
+    for (int customer : returning.subList(0, EARLY_CUSTOMERS)) {
+      customers.connect(primary, customer);
+    }
+    hosts.forEach(BadDayKeaHost::resync);
+    for (int customer : returning.subList(EARLY_CUSTOMERS, returning.size())) {
+      customers.connect(primary, customer);
+    }
+  }
+
+  private void restore() throws IOException {
+    cluster.saveSnapshot();
+    oracle.recordSnapshot();
+    pass(STEP);
+    passOutage();
+    cluster.restoreSnapshot();
+    oracle.recordRestore();
+  }
+
+  private void repair() throws IOException {
+    cluster.clock().setError(Duration.ZERO);
+    for (BadDayKeaHost host : hosts) {
+      host.clock().setError(Duration.ZERO);
+    }
+    cluster.startAll();
+    startKeaServers();
+    hosts.forEach(BadDayKeaHost::startFeeders);
+    pass(STEP);
+  }
+
+  private void startKeaServers() throws IOException {
+    if (!hosts.stream().allMatch(BadDayKeaHost::isKeaRunning)) {
+      for (BadDayKeaHost host : hosts) {
+        host.startKea();
+      }
+      awaitPair();
+    }
+  }
+
+  private void awaitPair() {
+    if (hosts.size() > 1) {
+      hosts.forEach(host -> host.awaitHaState("hot-standby"));
+    }
+  }
+
+  /** Lets time pass, in which customers arrive and renew if a Kea server runs. */
+  private void pass(Duration duration) throws IOException {
+    Optional<BadDayKeaHost> server = hosts.stream().filter(BadDayKeaHost::isKeaRunning).findFirst();
+    for (long step = duration.dividedBy(STEP); step > 0; step--) {
+      time.skip(STEP);
+      if (cluster.hasQuorum()) {
+        cluster.awaitClusterTime();
+      }
+      if (server.isPresent()) {
+        customers.renewDue(server.get());
+        for (int count = 0; count < NEW_CUSTOMERS_PER_STEP; count++) {
+          customers.add(server.get());
+        }
+      }
+    }
+    for (BadDayKeaHost host : hosts) {
+      host.reclaimLeases();
+    }
+    judge.awaitDelivery();
+  }
+
+  private String expectation() {
+    Map<RouteExcuse, Long> excused =
+        oracle.live().stream()
+            .flatMap(grant -> oracle.excuse(grant).stream())
+            .collect(groupingBy(excuse -> excuse, counting()));
+    return oracle.required().size()
+        + " routes required"
+        + (excused.isEmpty() ? "" : ", excused " + excused);
+  }
+
+  private void log(String text) {
+    System.out.printf(
+        "  %3d s  %s  %s%n",
+        Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
+        Instant.ofEpochSecond(time.now()),
+        text);
+  }
+}

@@ -1,0 +1,5 @@
+/** Tests leasequery answers and the query command. */
+@NullMarked
+package bindery.deploy.query;
+
+import org.jspecify.annotations.NullMarked;

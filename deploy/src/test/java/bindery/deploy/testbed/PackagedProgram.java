@@ -1,0 +1,186 @@
+package bindery.deploy.testbed;
+
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.cluster.DevClusterProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Runs {@code bindery} commands from a copy of the packaged program in a test's directory. */
+public final class PackagedProgram {
+  /** A command that takes longer than this is considered hung. */
+  private static final long COMMAND_TIMEOUT_SECONDS = 240;
+
+  private final Path home;
+  private final Path directory;
+
+  private PackagedProgram(Path home, Path directory) {
+    this.home = home;
+    this.directory = directory;
+  }
+
+  /**
+   * Installs the tarball that the build produced. Its {@link #lib} directory is shared with other
+   * tests.
+   */
+  public static PackagedProgram unpack(Path directory) throws IOException, InterruptedException {
+    Path home = directory.toAbsolutePath().resolve("bindery");
+    PackageInstaller.copyBuilt(home);
+    return new PackagedProgram(home, directory);
+  }
+
+  /** Extracts another tarball under the given name, without creating its class archive. */
+  public static PackagedProgram unpack(Path directory, String name, Path tar)
+      throws IOException, InterruptedException {
+    Path home = directory.toAbsolutePath().resolve(name);
+    PackageInstaller.extract(tar, home);
+    return new PackagedProgram(home, directory);
+  }
+
+  /** Uses an existing installation, given the path of its {@code bin/bindery}. */
+  public static PackagedProgram ofLauncher(Path launcher, Path directory) throws IOException {
+    return new PackagedProgram(launcher.toRealPath().resolve("../..").normalize(), directory);
+  }
+
+  /** Returns the installation directory. */
+  public Path home() {
+    return home;
+  }
+
+  /** Returns the directory to put on the PATH. */
+  public Path binDirectory() {
+    return home.resolve("bin");
+  }
+
+  /** Returns the directory of the jars. */
+  public Path lib() {
+    return home.resolve("lib");
+  }
+
+  /** The exit code, standard output and standard error of a command. */
+  public record CommandResult(int exitCode, String out, String err) {
+    /** Returns the lines of standard output. */
+    public List<String> lines() {
+      return out.lines().toList();
+    }
+  }
+
+  /** Runs {@code bindery ARGUMENTS} and waits for it to exit. */
+  public CommandResult run(String... arguments) {
+    return runWithInput("", arguments);
+  }
+
+  /** Runs {@code bindery ARGUMENTS} with the given standard input and waits for it to exit. */
+  public CommandResult runWithInput(String input, String... arguments) {
+    try {
+      Path in = Files.createTempFile(directory, "in", "");
+      Path out = Files.createTempFile(directory, "out", "");
+      Path err = Files.createTempFile(directory, "err", "");
+      Files.writeString(in, input);
+      Process process =
+          new ProcessBuilder(commandLine(arguments))
+              .redirectInput(in.toFile())
+              .redirectOutput(out.toFile())
+              .redirectError(err.toFile())
+              .start();
+      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+        throw new AssertionError(
+            "timed out: bindery " + String.join(" ", arguments) + "\n" + Files.readString(err));
+      }
+      return new CommandResult(
+          process.exitValue(),
+          Files.readString(out, StandardCharsets.UTF_8),
+          Files.readString(err, StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    } catch (InterruptedException e) {
+      throw new AssertionError("interrupted", e);
+    }
+  }
+
+  /** Runs {@code bindery ARGUMENTS} and fails unless it exits with 0. */
+  public CommandResult runSuccessfully(String... arguments) {
+    CommandResult result = run(arguments);
+    if (result.exitCode() != 0) {
+      throw new AssertionError(
+          "bindery "
+              + String.join(" ", arguments)
+              + ": "
+              + result.exitCode()
+              + ", "
+              + result.err());
+    }
+    return result;
+  }
+
+  /** Runs a single node until it is ready or exits, without the build's JVM options for tests. */
+  public void runNodeUntilReady(Path log, String javaOptions)
+      throws IOException, InterruptedException {
+    List<String> command = commandLine("node", "--data", directory + "/data");
+    int port = DevClusterProcess.freeBasePort();
+    for (String listener : List.of("leasequery", "api", "raft", "http")) {
+      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
+    }
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().put("BINDERY_JAVA_OPTS", javaOptions);
+    builder.environment().put("LC_ALL", "C.UTF-8");
+    Process node = builder.start();
+    try {
+      await()
+          .atMost(Duration.ofMinutes(2))
+          .until(() -> !node.isAlive() || Files.readString(log).contains("event=ready"));
+    } finally {
+      node.destroyForcibly().waitFor();
+    }
+  }
+
+  /** Starts {@code bindery ARGUMENTS} and appends its output to a file. */
+  public Process start(Path log, List<String> environment, String... arguments) throws IOException {
+    ProcessBuilder builder =
+        new ProcessBuilder(commandLine(arguments))
+            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
+    for (String pair : environment) {
+      int equals = pair.indexOf('=');
+      String name = pair.substring(0, equals);
+      // Append to the JVM options that the build sets for all tests.
+      builder
+          .environment()
+          .merge(
+              name,
+              pair.substring(equals + 1),
+              (inherited, added) ->
+                  name.equals("BINDERY_JAVA_OPTS") ? inherited + " " + added : added);
+    }
+    return builder.start();
+  }
+
+  /**
+   * Starts {@code bindery ARGUMENTS} with a pipe as standard input, and appends its output to a
+   * file.
+   */
+  public Process startWithPipedInput(Path log, String... arguments) throws IOException {
+    return new ProcessBuilder(commandLine(arguments))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+        .redirectErrorStream(true)
+        .start();
+  }
+
+  /** Returns the command line for {@code bindery ARGUMENTS}. */
+  public List<String> commandLine(String... arguments) {
+    List<String> command = new ArrayList<>();
+    command.add(home.resolve("bin").resolve("bindery").toString());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+}

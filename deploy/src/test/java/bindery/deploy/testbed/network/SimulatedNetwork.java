@@ -1,0 +1,145 @@
+package bindery.deploy.testbed.network;
+
+import bindery.deploy.testbed.process.SystemCommands;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Simulates hosts as network namespaces, and can partition or throttle the traffic between them.
+ * This process's namespace routes between the hosts, so each direction can be cut separately. Cut
+ * traffic is dropped silently, as by a failing switch.
+ *
+ * <p>Everything disappears when the process exits. Thread-safe.
+ */
+public final class SimulatedNetwork {
+  // The base priority of the routing rules; each cut direction has one.
+  private static final int PRIORITY = 100;
+
+  private final int hosts;
+  private final Set<List<Integer>> cuts = new HashSet<>();
+  private final Set<Integer> throttled = new HashSet<>();
+
+  private SimulatedNetwork(int hosts) {
+    this.hosts = hosts;
+  }
+
+  /** Creates hosts 1..{@code hosts} in this process's network and mount namespaces. */
+  public static SimulatedNetwork of(int hosts) throws IOException {
+    Files.createDirectories(Path.of("/run/netns"));
+    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
+    SystemCommands.run("ip link set lo up");
+    Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1\n");
+    for (int host = 1; host <= hosts; host++) {
+      SystemCommands.run("ip netns add h" + host);
+      SystemCommands.run("ip link add r" + host + " type veth peer name eth0 netns h" + host);
+      SystemCommands.run("ip addr add " + gateway(host) + "/30 dev r" + host);
+      SystemCommands.run("ip link set r" + host + " up");
+      SystemCommands.run("ip -n h" + host + " link set lo up");
+      SystemCommands.run("ip -n h" + host + " addr add " + address(host) + "/30 dev eth0");
+      SystemCommands.run("ip -n h" + host + " link set eth0 up");
+      SystemCommands.run("ip -n h" + host + " route add default via " + gateway(host));
+    }
+    return new SimulatedNetwork(hosts);
+  }
+
+  private static String gateway(int host) {
+    return "10.77." + host + ".1";
+  }
+
+  public static String address(int host) {
+    return "10.77." + host + ".2";
+  }
+
+  /** Returns the network that contains this process's addresses towards the hosts. */
+  public static String requestors() {
+    return "10.77.0.0/16";
+  }
+
+  /** Wraps a command so that it runs on a host. */
+  public static List<String> onHost(int host, List<String> command) {
+    List<String> all = new ArrayList<>(List.of("nsenter", "--net=/run/netns/h" + host));
+    all.addAll(command);
+    return all;
+  }
+
+  /** Drops the packets from one host to another. */
+  public synchronized void cut(int from, int to) {
+    if (cuts.add(List.of(from, to))) {
+      rule("add", from, to);
+    }
+  }
+
+  /** Reverts {@link #cut}. */
+  public synchronized void heal(int from, int to) {
+    if (cuts.remove(List.of(from, to))) {
+      rule("del", from, to);
+    }
+  }
+
+  private static void rule(String verb, int from, int to) {
+    SystemCommands.run(
+        "ip rule %s from %s to %s priority %d blackhole"
+            .formatted(verb, address(from), address(to), PRIORITY + 10 * from + to));
+  }
+
+  /**
+   * Drops the TCP connections that other hosts open to a port of this host, as a wrong firewall
+   * rule does. Connections that the host opens itself continue to work.
+   */
+  public void blockPort(int host, int port) {
+    portRule("add", host, port);
+  }
+
+  /** Removes the rule of {@link #blockPort}. */
+  public void unblockPort(int host, int port) {
+    portRule("del", host, port);
+  }
+
+  private static void portRule(String verb, int host, int port) {
+    SystemCommands.run(
+        "ip rule %s to %s ipproto tcp dport %d priority %d blackhole"
+            .formatted(verb, address(host), port, PRIORITY + host));
+  }
+
+  /** Limits the traffic to a host to 3 Mbit/s, and drops packets that wait over half a second. */
+  public synchronized void throttle(int host) {
+    if (throttled.add(host)) {
+      SystemCommands.run(
+          "tc qdisc add dev r" + host + " root tbf rate 3mbit burst 32kb latency 500ms");
+    }
+  }
+
+  /** Reverts {@link #throttle}. */
+  public synchronized void unthrottle(int host) {
+    if (throttled.remove(host)) {
+      SystemCommands.run("tc qdisc del dev r" + host + " root");
+    }
+  }
+
+  /** Cuts a host's outgoing traffic, its incoming traffic, or both. */
+  public void isolate(int host, boolean out, boolean in) {
+    for (int other = 1; other <= hosts; other++) {
+      if (other != host && out) {
+        cut(host, other);
+      }
+      if (other != host && in) {
+        cut(other, host);
+      }
+    }
+  }
+
+  /** Restores all traffic from and to a host. */
+  public void reconnect(int host) {
+    for (int other = 1; other <= hosts; other++) {
+      if (other != host) {
+        heal(host, other);
+        heal(other, host);
+      }
+    }
+  }
+}

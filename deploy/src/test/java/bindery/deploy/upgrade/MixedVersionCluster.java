@@ -1,0 +1,150 @@
+package bindery.deploy.upgrade;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.feeder.BackgroundFeeder;
+import bindery.deploy.testbed.feeder.JsonPutLines;
+import bindery.deploy.testbed.router.BackgroundRequestors;
+import bindery.deploy.testbed.router.SocketRequestor;
+import java.net.InetAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/**
+ * Runs three nodes that a test restarts one at a time, each with any version of the program, under
+ * feed and query load.
+ */
+final class MixedVersionCluster implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private static final String LINK = "2001:db8:a::1";
+  private static final int INITIAL_CLIENTS = 400;
+  private static final int MIN_QUERIES = 10;
+
+  private final PackagedProgram program;
+  private final Path directory;
+  private final DevClusterProcess nodes;
+
+  /** Clients 1 to this number have been fed. */
+  private int clientCount = INITIAL_CLIENTS;
+
+  private MixedVersionCluster(PackagedProgram program, Path directory, DevClusterProcess nodes) {
+    this.program = program;
+    this.directory = directory;
+    this.nodes = nodes;
+  }
+
+  /**
+   * Starts all nodes with one version and feeds the initial clients.
+   *
+   * @param program also runs all later commands, such as feed and hash
+   */
+  static MixedVersionCluster start(PackagedProgram program, Path directory) throws Exception {
+    // Purge the Raft log often, so that a node that loses its store needs a checkpoint.
+    DevClusterProcess nodes =
+        DevClusterProcess.start(
+            program,
+            directory.resolve("cluster"),
+            "BINDERY_RAFT_SNAPSHOT_INTERVAL=5s",
+            "BINDERY_RAFT_KEPT_ENTRIES=200");
+    program.runSuccessfully("link", "put", "a", "2001:db8:a::/64", "--server", nodes.apiAddress(1));
+    nodes.feed(1, JsonPutLines.of(1, INITIAL_CLIENTS));
+    return new MixedVersionCluster(program, directory, nodes);
+  }
+
+  DevClusterProcess nodes() {
+    return nodes;
+  }
+
+  int clientCount() {
+    return clientCount;
+  }
+
+  /** An action that runs under load. */
+  interface Action {
+    void run() throws Exception;
+  }
+
+  /** Runs the action while a feeder continuously adds new clients. */
+  void whileFeeding(Action action) throws Exception {
+    try (BackgroundFeeder feeder =
+        BackgroundFeeder.start(program, nodes, directory, clientCount + 1)) {
+      action.run();
+      clientCount = feeder.finish();
+    }
+  }
+
+  /** Queries these nodes before, during and after the action, and fails if any query fails. */
+  void whileQuerying(IntStream queriedNodes, Action action) throws Exception {
+    BackgroundRequestors requestors =
+        BackgroundRequestors.start(nodes, LINK, queriedNodes.boxed().toList());
+    try (requestors) {
+      awaitQueries(requestors);
+      action.run();
+      awaitQueries(requestors);
+    }
+    assertThat(requestors.failures()).as(requestors.toString()).isEmpty();
+  }
+
+  private static void awaitQueries(BackgroundRequestors requestors) {
+    int before = requestors.queryCount();
+    await().atMost(TIMEOUT).until(() -> requestors.queryCount() >= before + MIN_QUERIES);
+  }
+
+  /** Restarts a node with the given program while the other two are queried. */
+  void restart(int node, PackagedProgram next) throws Exception {
+    whileQuerying(
+        IntStream.of(1, 2, 3).filter(other -> other != node),
+        () -> {
+          assertThat(nodes.stop(node)).isZero();
+          nodes.restart(node, next);
+          nodes.awaitReady(node);
+        });
+  }
+
+  /**
+   * Asserts that every node returns every client that was fed, and that all nodes hold the same
+   * data.
+   */
+  void assertNothingLost() throws Exception {
+    Set<String> clients = new TreeSet<>();
+    IntStream.rangeClosed(1, clientCount)
+        .forEach(client -> clients.add(JsonPutLines.DUID_FORMAT.formatted(client)));
+    for (int node = 1; node <= 3; node++) {
+      byte[] link = InetAddress.getByName(LINK).getAddress();
+      Set<String> returned = new TreeSet<>();
+      SocketRequestor.send(nodes.leasequeryPort(node), SocketRequestor.byLink(link, false))
+          .clientData()
+          .forEach(data -> returned.add(data.client()));
+      assertThat(returned).as("n%d", node).isEqualTo(clients);
+    }
+    assertHashesMatch();
+  }
+
+  /** Asserts that all nodes have the same content hash at one revision. */
+  void assertHashesMatch() {
+    List<String> arguments = new ArrayList<>(List.of("hash"));
+    for (int node = 1; node <= 3; node++) {
+      arguments.addAll(List.of("--server", nodes.apiAddress(node)));
+    }
+    program.runSuccessfully(arguments.toArray(new String[0]));
+  }
+
+  /** Raises the cluster level by one and returns the command's standard error. */
+  String finalizeUpgrade() {
+    return program.runSuccessfully("upgrade", "finalize", "--server", nodes.apiAddress(2)).err();
+  }
+
+  @Override
+  public void close() {
+    nodes.close();
+  }
+}
