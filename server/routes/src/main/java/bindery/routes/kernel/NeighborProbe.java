@@ -19,10 +19,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Tests which neighbors answer neighbor discovery (RFC 4861), and removes the entries that this
@@ -42,6 +42,7 @@ public record NeighborProbe(IpCommand ip) {
 
   // Longer than the round trip of a satellite link. It also limits the rate of probes.
   private static final long WAIT_MILLIS = 800;
+  private static final int CHANGE_ATTEMPTS = 3;
   private static final int DISCARD_PORT = 9;
   private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern TABLE_USAGE =
@@ -76,9 +77,7 @@ public record NeighborProbe(IpCommand ip) {
   public Set<Neighbor> probe(Set<Neighbor> neighbors) throws IOException, InterruptedException {
     Map<Neighbor, String> before = readStates(neighbors);
     // An old entry may belong to a client that has left, and the kernel would trust it for 5 s.
-    change(
-        "neighbor change %s nud probe",
-        neighbors.stream().filter(one -> UNVERIFIED.contains(before.getOrDefault(one, ""))));
+    change("neighbor change %s nud probe", before, UNVERIFIED::contains);
     try {
       for (Neighbor neighbor : neighbors) {
         if (isSilent(before, neighbor)) {
@@ -89,17 +88,9 @@ public record NeighborProbe(IpCommand ip) {
       Map<Neighbor, String> after = readStates(neighbors);
       return neighbors.stream().filter(one -> !isSilent(after, one)).collect(Collectors.toSet());
     } finally {
-      delete(
-          neighbors.stream().filter(one -> !before.containsKey(one)).collect(Collectors.toSet()));
-    }
-  }
-
-  // The kernel only marks an entry as failed if it is in use during its deletion.
-  private void delete(Set<Neighbor> created) throws IOException {
-    if (!created.isEmpty()) {
-      change("neighbor del %s", created.stream());
-      Map<Neighbor, String> left = readStates(created);
-      change("neighbor del %s", created.stream().filter(one -> "FAILED".equals(left.get(one))));
+      Set<Neighbor> created =
+          neighbors.stream().filter(one -> !before.containsKey(one)).collect(Collectors.toSet());
+      change("neighbor del %s", readStates(created), state -> true);
     }
   }
 
@@ -118,18 +109,33 @@ public record NeighborProbe(IpCommand ip) {
     }
   }
 
-  // Ignores refused lines: an entry can disappear at any time, and a dry run may be unprivileged.
-  private void change(String format, Stream<Neighbor> neighbors) throws IOException {
-    List<String> lines = neighbors.map(format::formatted).toList();
-    if (lines.isEmpty()) {
-      return;
+  // Even with -force, ip exits at the first neighbor command that the kernel refuses, and an entry
+  // can disappear at any time. So this names only listed entries, and retries the rest. It then
+  // gives up silently, because a dry run may be unprivileged.
+  private void change(String format, Map<Neighbor, String> listed, Predicate<String> needsChange)
+      throws IOException {
+    Map<Neighbor, String> states = listed;
+    for (int attempt = 0; attempt < CHANGE_ATTEMPTS; attempt++) {
+      List<String> lines =
+          states.entrySet().stream()
+              .filter(entry -> needsChange.test(entry.getValue()))
+              .map(entry -> format.formatted(entry.getKey()))
+              .toList();
+      if (lines.isEmpty() || runBatch(lines)) {
+        return;
+      }
+      states = readStates(states.keySet());
     }
+  }
+
+  private boolean runBatch(List<String> lines) throws IOException {
     Process process = ip.start("-6", "-force", "-batch", "-");
     CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
     try (Writer out = process.outputWriter(StandardCharsets.US_ASCII)) {
       out.write(String.join("\n", lines) + "\n");
     }
     var unused = IpCommand.awaitExit(process, errors);
+    return process.exitValue() == 0;
   }
 
   private Map<Neighbor, String> readStates(Set<Neighbor> neighbors) throws IOException {

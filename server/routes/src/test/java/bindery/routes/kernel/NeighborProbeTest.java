@@ -42,8 +42,10 @@ final class NeighborProbeTest {
         """
         [ "$3" != -batch ] || exec cat >>%1$s
         [ -e %1$s ] && state=PROBE || state=STALE
+        [ -e %1$s ] && ! grep -q del %1$s && created=lo || created=other
         echo '[{"dst":"fe80::1","dev":"lo","router":null,"state":["PERMANENT"]},
                {"dst":"fe80::2","dev":"lo","state":["'$state'"]},
+               {"dst":"fe80::3","dev":"'$created'","state":["INCOMPLETE"]},
                {"dst":"fe80::3","dev":"other","state":["REACHABLE"]}]'
         """
             .formatted(changes);
@@ -54,5 +56,30 @@ final class NeighborProbeTest {
         .containsExactly(neighbor("fe80::1"));
     assertThat(Files.readAllLines(changes))
         .containsExactly("neighbor change fe80::2 dev lo nud probe", "neighbor del fe80::3 dev lo");
+  }
+
+  @Test
+  void probe_anEntryDisappears_removesTheOthers(@TempDir Path directory)
+      throws IOException, InterruptedException {
+    // As iproute2 does for a missing entry, the first batch exits at its first line.
+    String script =
+        """
+        cd %s
+        if [ "$3" = -batch ]; then
+          for address in $(cut -d ' ' -f 3); do
+            rm $address && [ -e failed ] || { touch failed; exit 2; }
+          done
+          exit
+        fi
+        echo "[$(ls | sed -n 's/fe80.*/{"dst":"&","dev":"lo","state":["INCOMPLETE"]}/p' | paste -sd ,)]"
+        [ -e listed ] || touch listed fe80::1 fe80::2
+        """
+            .formatted(directory);
+
+    assertThat(
+            withIp(script)
+                .probe(Set.of(neighbor("fe80::1"), neighbor("fe80::2"), neighbor("fe80::3"))))
+        .isEmpty();
+    assertThat(directory).isDirectoryNotContaining("glob:**fe80*");
   }
 }
