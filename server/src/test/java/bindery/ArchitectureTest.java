@@ -67,12 +67,12 @@ final class ArchitectureTest {
           uses("raft", "model base store"),
           // server/client and server/common
           uses("client", "model base wire"),
-          uses("metric", "model"),
+          uses("metric", "model logging"),
           uses("tls", "model base"),
           uses("net", ""),
           uses("http", "model base net"),
-          uses("logging", "model"),
-          uses("command", "model base"),
+          uses("logging", "model base"),
+          uses("command", "model base logging"),
           uses("argument", "model base wire client tls command"),
           // server/routes
           uses("routes", "model base wire client http metric logging command argument"),
@@ -87,12 +87,12 @@ final class ArchitectureTest {
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base wire store raft metric grpc"),
           uses("watch", "model base store grpc"),
-          uses("lookup", "model base store wire tls query grpc"),
+          uses("lookup", "model base store wire tls logging query grpc"),
           uses("admin", "model base store raft metric grpc feed"),
           uses("console", "model base store raft metric tls http leasequery lookup admin"),
           uses(
               "node",
-              "model base wire store raft metric tls http apiclient kea query leasequery grpc feed watch lookup console admin"),
+              "model base wire store raft metric tls http logging apiclient kea query leasequery grpc feed watch lookup console admin"),
           // server/cli
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(

@@ -1,5 +1,6 @@
 package bindery.command;
 
+import bindery.logging.ProcessLog;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -22,6 +23,7 @@ public final class LongRunningCommand {
   public static <T> T run(
       Callable<T> task, Runnable stop, Runnable reload, Duration timeout, PrintWriter err)
       throws Exception {
+    ProcessLog.startQueue();
     try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err));
         ReloadSignal signal = new ReloadSignal(reload)) {
       hook.start();
@@ -38,6 +40,6 @@ public final class LongRunningCommand {
               + " s; work in progress may be repeated at the next start");
       err.flush();
     }
-    Runtime.getRuntime().halt((stopped ? ExitCode.OK : ExitCode.ERROR).number());
+    ProcessLog.flushAndHalt((stopped ? ExitCode.OK : ExitCode.ERROR).number());
   }
 }

@@ -54,6 +54,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
    * another thread initializes logging may stay silent permanently.
    */
   public static void install() {
+    ProcessLog.install();
     if (System.getProperty("slf4j.provider") == null) {
       System.setProperty("slf4j.provider", LogbackProvider.class.getName());
       // or SLF4J announces the provider on stderr
@@ -80,7 +81,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
     encoder.setContext(context);
     encoder.setLayout(new LazyPatternLayout(context));
     encoder.start();
-    ConsoleAppender<ILoggingEvent> appender = new LogBatch.Appender();
+    ConsoleAppender<ILoggingEvent> appender = new ProcessLog.Appender();
     appender.setContext(context);
     appender.setName("stderr");
     appender.setTarget("System.err");
@@ -92,7 +93,8 @@ public final class LogbackProvider extends LogbackServiceProvider {
 
   /** Formats events as text. Parses the pattern lazily, because most commands log nothing. */
   private static final class LazyPatternLayout extends LayoutBase<ILoggingEvent> {
-    @GuardedBy("this") private @Nullable PatternLayout layout;
+    @GuardedBy("this")
+    private @Nullable PatternLayout layout;
 
     LazyPatternLayout(LoggerContext context) {
       setContext(context);

@@ -1,4 +1,7 @@
-/** Configures Logback without an XML file, and escapes control characters in log messages. */
+/**
+ * Configures Logback without an XML file, escapes control characters in log messages, and keeps a
+ * blocked standard error from stopping a service.
+ */
 @NullMarked
 package bindery.logging;
 

@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import bindery.logging.ProcessLog;
 import bindery.model.LineLimit;
 import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
@@ -30,11 +31,18 @@ public final class LookupAudit {
    *
    * @param search what the caller typed
    * @param results returns the number of results sent, also after a failure
+   * @throws LookupException without running the lookup, if its start cannot be logged
    */
   static void run(
       LookupCaller caller, String call, String search, LongSupplier results, Runnable lookup) {
     long startNanos = System.nanoTime();
-    LOG.info("event=lookup_started {}", fields(caller, call, search));
+    if (!ProcessLog.tryLog(
+        () -> LOG.info("event=lookup_started {}", fields(caller, call, search)))) {
+      throw new LookupException(
+          LookupException.Kind.UNAVAILABLE,
+          "this node's log is blocked, so it cannot record the lookup; use another node, and check"
+              + " the program that reads this node's standard error");
+    }
     String outcome = "failed";
     try {
       lookup.run();

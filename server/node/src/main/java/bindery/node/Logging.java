@@ -1,6 +1,7 @@
 package bindery.node;
 
 import bindery.console.RecentLogEvents;
+import bindery.logging.ProcessLog;
 import bindery.model.VisibleText;
 import bindery.node.config.LogFormat;
 import ch.qos.logback.classic.Level;
@@ -29,10 +30,11 @@ public final class Logging {
   }
 
   /**
-   * Enables a node's logging: INFO level, rate-limited repeats, a buffer of recent events, and
-   * logging of uncaught exceptions.
+   * Enables a node's logging: a queue, INFO level, rate-limited repeats, a buffer of recent events,
+   * and logging of uncaught exceptions.
    */
   public static void enableNodeLogging(LogFormat format) {
+    ProcessLog.startQueue();
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) ->
             LOG.error(

@@ -4,6 +4,7 @@ import bindery.base.DaemonThreads;
 import bindery.command.BaseCommand;
 import bindery.command.ReloadSignal;
 import bindery.command.SystemdNotifier;
+import bindery.logging.ProcessLog;
 import bindery.node.ComponentOptions;
 import bindery.node.DirectMemoryCheck;
 import bindery.node.Logging;
@@ -176,7 +177,7 @@ public final class NodeCommand extends BaseCommand {
   private static void stop(Node node, SystemdNotifier systemd) {
     systemd.notifyStopping();
     node.close();
-    Runtime.getRuntime().halt(node.exitCode());
+    ProcessLog.flushAndHalt(node.exitCode());
   }
 
   private Map<String, String> flags() {

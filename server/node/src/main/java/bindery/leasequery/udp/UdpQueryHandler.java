@@ -6,7 +6,6 @@ import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
 import bindery.leasequery.stats.UdpDropReason;
-import bindery.logging.LogBatch;
 import bindery.model.Duid;
 import bindery.query.UdpReply;
 import bindery.query.UdpReplyFactory;
@@ -160,8 +159,7 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
   public void channelReadComplete(ChannelHandlerContext ctx) {
     List<UdpBatchAnswerer.Request> batch = List.copyOf(received);
     received.clear();
-    new UdpBatchAnswerer(
-            serverContext, ctx.executor(), outcomes -> LogBatch.run(() -> sendAll(ctx, outcomes)))
+    new UdpBatchAnswerer(serverContext, ctx.executor(), outcomes -> sendAll(ctx, outcomes))
         .answer(batch);
   }
 
