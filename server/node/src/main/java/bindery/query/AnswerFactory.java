@@ -108,25 +108,35 @@ public final class AnswerFactory {
    */
   public <T> void admit(
       List<T> batch, Function<T, LeaseQuery> queryOf, AdmissionListener<T> listener) {
+    admit(batch, new SharedBarrier(), queryOf, listener);
+  }
+
+  /** Admits queries that arrived before {@code barrier} was created. Never blocks. */
+  public <T> void admit(
+      List<T> batch,
+      SharedBarrier barrier,
+      Function<T, LeaseQuery> queryOf,
+      AdmissionListener<T> listener) {
     // Only queries for base-time have to wait for a barrier that writes to the log.
     List<T> timed = new ArrayList<>();
     List<T> untimed = new ArrayList<>();
     for (T item : batch) {
       (queryOf.apply(item).baseTimeRequested() ? timed : untimed).add(item);
     }
-    passGate(untimed, false, queryOf, listener);
-    passGate(timed, true, queryOf, listener);
+    passGate(untimed, false, barrier, queryOf, listener);
+    passGate(timed, true, barrier, queryOf, listener);
   }
 
   private <T> void passGate(
       List<T> batch,
       boolean isTimed,
+      SharedBarrier barrier,
       Function<T, LeaseQuery> queryOf,
       AdmissionListener<T> listener) {
     if (batch.isEmpty()) {
       return;
     }
-    gate.pass(isTimed, batch.size())
+    gate.pass(isTimed, batch.size(), barrier)
         .whenComplete(
             (point, failure) -> {
               if (failure != null) {

@@ -82,34 +82,37 @@ public final class ReadGate {
    * @return the read point, or a failure with {@link ReadRefusedException}
    */
   public CompletionStage<ReadPoint> pass(boolean isTimed) {
-    return pass(isTimed, 1);
+    return pass(isTimed, 1, new SharedBarrier());
   }
 
-  /** Requests permission for this many queries, all of which have already arrived. */
-  CompletionStage<ReadPoint> pass(boolean isTimed, int queries) {
+  /** Requests permission for this many queries, which arrived before {@code shared} was created. */
+  CompletionStage<ReadPoint> pass(boolean isTimed, int queries, SharedBarrier shared) {
     Throwable knownFailure = quorumFailure;
     if (knownFailure != null && allowsStaleRead()) {
       probe();
       return CompletableFuture.completedStage(knownFailure)
           .thenCompose(failure -> withoutBarrier(failure, queries));
     }
+    return shared
+        .join(isTimed, nanoClock, () -> runBarrier(isTimed))
+        .exceptionallyCompose(failure -> withoutBarrier(failure, queries));
+  }
+
+  private CompletionStage<ReadPoint> runBarrier(boolean isTimed) {
     CompletionStage<ReadPoint> result;
     try {
       result = isTimed ? barrier.timedBarrier() : barrier.barrier();
     } catch (RuntimeException e) {
       result = CompletableFuture.failedStage(e);
     }
-    return result
-        .handle(
-            (point, failure) -> {
-              if (failure != null) {
-                recordFailure(failure);
-                return withoutBarrier(failure, queries);
-              }
-              recordReadPoint(point);
-              return CompletableFuture.completedStage(point);
-            })
-        .thenCompose(next -> next);
+    return result.whenComplete(
+        (point, failure) -> {
+          if (failure == null) {
+            recordReadPoint(point);
+          } else {
+            recordFailure(failure);
+          }
+        });
   }
 
   /**
@@ -126,18 +129,7 @@ public final class ReadGate {
 
   private void probe() {
     if (isProbing.compareAndSet(false, true)) {
-      var unused =
-          CompletableFuture.completedStage(barrier)
-              .thenCompose(ReadBarrier::barrier)
-              .whenComplete(
-                  (point, failure) -> {
-                    if (failure == null) {
-                      recordReadPoint(point);
-                    } else {
-                      recordFailure(failure);
-                    }
-                    isProbing.set(false);
-                  });
+      var unused = runBarrier(false).whenComplete((point, failure) -> isProbing.set(false));
     }
   }
 

@@ -130,16 +130,38 @@ final class QueryBatchTest {
   }
 
   @Test
-  void tcp_pipelinedQueries_shareABarrierUpToTheConnectionsLimit() throws IOException {
+  void tcp_pipelinedQueries_shareABarrierBeyondTheConnectionsLimit() throws IOException {
     allSent.complete(true);
     try (RawRequestor requestor = fixture.connect()) {
       requestor.send(tcpQueries(1, CLIENTS));
 
+      passBarrier(0);
+
       for (int i = 1; i <= CLIENTS; i++) {
-        passBarrier((i - 1) / fixture.maxQueries);
         assertAnswers(requestor.readAnswer().get(0), i);
       }
-      assertThat(barriers).hasSize(3);
+      assertThat(barriers).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest(name = "only its last byte is late: {0}")
+  @ValueSource(booleans = {true, false})
+  void tcp_queryThatArrivesAfterTheBarrierBegan_needsAnother(boolean isSplit) throws IOException {
+    allSent.complete(true);
+    String late = tcpQueries(CLIENTS, CLIENTS);
+    int split = isSplit ? late.length() - 2 : 0;
+    try (RawRequestor requestor = fixture.connect()) {
+      requestor.send(tcpQueries(1, CLIENTS - 1) + late.substring(0, split));
+      await().until(() -> barriers.size() == 1);
+      requestor.send(late.substring(split));
+      passBarrier(0);
+      for (int i = 1; i < CLIENTS; i++) {
+        assertAnswers(requestor.readAnswer().get(0), i);
+      }
+
+      awaitBarrier(1).completeExceptionally(new IllegalStateException("no leader"));
+
+      assertThat(requestor.readAnswer().get(0).statusText()).contains("no leader");
     }
   }
 

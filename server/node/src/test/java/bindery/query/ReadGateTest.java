@@ -244,7 +244,25 @@ final class ReadGateTest {
     pass(gate);
     loseQuorum();
 
-    assertThat(gate.pass(false, 5).toCompletableFuture().join()).isEqualTo(POINT);
+    assertThat(gate.pass(false, 5, new SharedBarrier()).toCompletableFuture().join())
+        .isEqualTo(POINT);
     assertThat(gate.staleReads()).isEqualTo(5);
+  }
+
+  @Test
+  void sharedBarrier_isRunOnceForEachKind_untilItsResultIsOld() {
+    ReadGate gate = gate(ReadMode.LINEARIZABLE);
+    SharedBarrier shared = new SharedBarrier();
+    for (int i = 0; i < 4; i++) {
+      assertThat(gate.pass(i % 2 == 0, 1, shared)).isCompletedWithValue(POINT);
+    }
+    assertThat(barriers).hasValue(2);
+
+    loseQuorum();
+    nanos.addAndGet(SharedBarrier.RESULT_AGE_MAX.toNanos() + 1);
+
+    assertThat(gate.pass(false, 1, shared)).isCompletedExceptionally();
+    assertThat(gate.pass(false, 1, shared)).isCompletedExceptionally();
+    assertThat(barriers).hasValue(3);
   }
 }

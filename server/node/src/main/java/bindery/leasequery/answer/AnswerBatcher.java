@@ -2,17 +2,19 @@ package bindery.leasequery.answer;
 
 import bindery.logging.LogBatch;
 import bindery.query.AdmissionListener;
+import bindery.query.SharedBarrier;
 import bindery.store.ReadPoint;
 import bindery.wire.LeaseQuery;
 import io.netty.channel.Channel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
 /**
  * Starts the answers to the queries that one connection has read together. They share one read
- * barrier. Their first pages share one task on a scan thread, one flush and one write to the log. A
- * longer answer then continues on its own.
+ * barrier, often with earlier batches. Their first pages share one task on a scan thread, one flush
+ * and one write to the log. A longer answer then continues on its own.
  *
  * <p>No query waits for a batch to fill. Confined to the connection's event loop.
  */
@@ -21,11 +23,18 @@ public final class AnswerBatcher {
 
   private final ServerContext server;
   private final Channel channel;
+  private final Supplier<SharedBarrier> barriers;
   private final List<Request> received = new ArrayList<>(); // at most max-queries-per-connection
 
-  public AnswerBatcher(ServerContext server, Channel channel) {
+  /**
+   * Creates the batcher of one connection.
+   *
+   * @param barriers returns a barrier that is valid for all queries that have been read so far
+   */
+  public AnswerBatcher(ServerContext server, Channel channel, Supplier<SharedBarrier> barriers) {
     this.server = server;
     this.channel = channel;
+    this.barriers = barriers;
   }
 
   /** Requests the query's admission as soon as the event loop has finished its current read. */
@@ -44,6 +53,7 @@ public final class AnswerBatcher {
         .answers()
         .admit(
             batch,
+            barriers.get(),
             Request::query,
             new AdmissionListener<>() {
               @Override

@@ -101,9 +101,17 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
       return;
     }
     FrameDecoder frames = new FrameDecoder();
+    ArrivalTracker arrivals = new ArrivalTracker(channel, reads::bytesRead);
     ConnectionHandler connection =
         new ConnectionHandler(
-            requestor, rule.get(), serverContext, active, channel, frames, tlsMode);
+            requestor,
+            rule.get(),
+            serverContext,
+            active,
+            channel,
+            frames,
+            arrivals::barrier,
+            tlsMode);
     ConnectionRegistry.Admission admission =
         serverContext.admission().admit(connection, rule.get());
     if (admission != ConnectionRegistry.Admission.ADMITTED) {

@@ -8,6 +8,7 @@ import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.Requestor;
 import bindery.model.Duid;
+import bindery.query.SharedBarrier;
 import bindery.wire.Incoming;
 import bindery.wire.ReplyEncoder;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -71,6 +73,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
       Optional<ActiveQueryContext> active,
       Channel channel,
       FrameDecoder frames,
+      Supplier<SharedBarrier> barriers,
       ConnectionAcceptor.TlsMode tlsMode) {
     this.requestor = requestor;
     this.server = server;
@@ -78,7 +81,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
     this.frames = frames;
     this.tlsMode = tlsMode;
     deadlines = new ConnectionDeadlines(requestor, server);
-    queries = new ConnectionQueries(this, rule, server, active, deadlines);
+    queries = new ConnectionQueries(this, rule, server, active, deadlines, barriers);
   }
 
   @Override

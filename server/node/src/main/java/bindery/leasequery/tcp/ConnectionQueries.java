@@ -18,6 +18,7 @@ import bindery.leasequery.stats.Transport;
 import bindery.model.Duid;
 import bindery.query.AnswerFactory;
 import bindery.query.QueryScope;
+import bindery.query.SharedBarrier;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryDecoder;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,14 +63,15 @@ final class ConnectionQueries
       RequestorRule rule,
       ServerContext server,
       Optional<ActiveQueryContext> active,
-      ConnectionDeadlines deadlines) {
+      ConnectionDeadlines deadlines,
+      Supplier<SharedBarrier> barriers) {
     this.connection = connection;
     this.server = server;
     this.deadlines = deadlines;
     requestor = connection.requestor();
     admission = server.admission();
     lastRule = rule;
-    batcher = new AnswerBatcher(server, connection.channel());
+    batcher = new AnswerBatcher(server, connection.channel(), barriers);
     emptyReplyLimiter = new EmptyReplyLimiter(requestor, server);
     activeSlot = new ActiveQuerySlot(connection, server, active, this);
     slot =

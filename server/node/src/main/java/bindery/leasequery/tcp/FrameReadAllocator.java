@@ -16,9 +16,10 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
   // Gives other connections a turn. A frame takes two reads.
   private static final int READS_PER_TURN_MAX = 64;
 
-  // Both are confined to the event loop.
+  // These are confined to the event loop.
   private IntSupplier missingBytes = () -> 1;
   private BooleanSupplier wantsMore = () -> false;
+  private long bytesRead;
 
   FrameReadAllocator() {
     super(1);
@@ -34,6 +35,11 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
     this.wantsMore = wantsMore;
   }
 
+  /** Returns the total bytes read from the socket. */
+  long bytesRead() {
+    return bytesRead;
+  }
+
   @Override
   public ExtendedHandle newHandle() {
     return new MaxMessageHandle() {
@@ -43,6 +49,12 @@ final class FrameReadAllocator extends DefaultMaxMessagesRecvByteBufAllocator {
       public void reset(ChannelConfig config) {
         super.reset(config);
         reads = 0;
+      }
+
+      @Override
+      public void lastBytesRead(int bytes) {
+        super.lastBytesRead(bytes);
+        bytesRead += Math.max(0, bytes);
       }
 
       @Override

@@ -18,6 +18,7 @@ import bindery.query.AnswerFactory;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadGate;
 import bindery.query.ReadMode;
+import bindery.query.SharedBarrier;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
@@ -103,6 +104,7 @@ final class ConnectionHandlerTest {
                 Optional.empty(),
                 channel,
                 frames,
+                SharedBarrier::new,
                 new ConnectionAcceptor.TlsMode(Optional.empty(), false)));
     channel.pipeline().fireChannelActive();
     return channel;

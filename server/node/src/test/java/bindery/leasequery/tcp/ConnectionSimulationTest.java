@@ -19,6 +19,7 @@ import bindery.query.AnswerFactory;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadGate;
 import bindery.query.ReadMode;
+import bindery.query.SharedBarrier;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
@@ -136,6 +137,7 @@ final class ConnectionSimulationTest {
             Optional.empty(),
             socket,
             frames,
+            SharedBarrier::new,
             new ConnectionAcceptor.TlsMode(Optional.empty(), false));
     if (server.admission().admit(handler, RULE) != ConnectionRegistry.Admission.ADMITTED) {
       return Optional.empty();
