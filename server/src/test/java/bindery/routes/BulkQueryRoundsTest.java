@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -39,6 +40,12 @@ final class BulkQueryRoundsTest {
           RouteSamples.port("eth0", 1, "2001:db8:ff::9/64"),
           RouteSamples.port("eth1", 2, "2001:db8:a::1/64"),
           RouteSamples.port("eth2", 3, "2001:db8:b::1/64"));
+
+  private static final InterfaceSnapshot MANY_LINKS =
+      new InterfaceSnapshot(
+          IntStream.range(100, 300)
+              .mapToObj(i -> RouteSamples.port("v" + i, i, "2001:db8:" + i + "::1/64"))
+              .toList());
 
   private final RecordingDelegationReceiver receiver = new RecordingDelegationReceiver();
 
@@ -190,11 +197,6 @@ final class BulkQueryRoundsTest {
 
   @Test
   void manyLinks_ofWhichSomeFail_areAllAnsweredOnce() throws IOException, InterruptedException {
-    InterfaceSnapshot many =
-        new InterfaceSnapshot(
-            IntStream.range(100, 300)
-                .mapToObj(i -> RouteSamples.port("v" + i, i, "2001:db8:" + i + "::1/64"))
-                .toList());
     Map<String, Integer> refusals = Map.of("2001:db8:120::1", 9, "2001:db8:200::1", 11);
     try (StubLeasequeryServer server =
             StubLeasequeryServer.start(
@@ -202,13 +204,88 @@ final class BulkQueryRoundsTest {
                   Integer status = refusals.get(query.linkAddress().toString());
                   return status == null ? onePrefix(query) : List.of(refusal(query, status));
                 });
-        DelegationSync delegationSync = delegationSync(server, List.of(), many)) {
+        DelegationSync delegationSync = delegationSync(server, List.of(), MANY_LINKS)) {
       BulkQueryRounds.Round round = delegationSync.queryOnce().orElseThrow();
 
       assertThat(round.answered).hasSize(198);
       assertThat(round.unknown).containsOnlyKeys(RouteSamples.link("2001:db8:120::1"));
       assertThat(round.failed).containsOnlyKeys(RouteSamples.link("2001:db8:200::1"));
       assertThat(receiver.lines).filteredOn(line -> line.startsWith("3fff:")).hasSize(198);
+    }
+  }
+
+  private static List<MessageBuilder> terminatedByNode(LeaseQuery query) {
+    MessageBuilder reply = refusal(query, 11);
+    return List.of(
+        query.baseTimeRequested() ? reply.option(100, options().uint32(BASE_TIME)) : reply);
+  }
+
+  @ParameterizedTest(name = "after {0} answers")
+  @ValueSource(ints = {0, 50})
+  void cluster_thatCannotWrite_isQueriedWithoutBaseTime_forOneRound(int answers)
+      throws IOException, InterruptedException {
+    AtomicInteger writesLeft = new AtomicInteger(answers);
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> {
+          if (!query.baseTimeRequested()) {
+            return List.of(reply(query));
+          }
+          return writesLeft.getAndDecrement() > 0 ? onePrefix(query) : terminatedByNode(query);
+        };
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(answer);
+        DelegationSync sync = delegationSync(server, List.of(), MANY_LINKS)) {
+      BulkQueryRounds.Round round = sync.queryOnce().orElseThrow();
+
+      assertThat(round.answered).hasSize(200);
+      assertThat(round.failed).isEmpty();
+      assertThat(round.withoutBaseTime).hasSize(200 - answers);
+      assertThat(round.answeredByFallback()).isEmpty();
+
+      writesLeft.set(200);
+      assertThat(sync.queryOnce().orElseThrow().baseTime()).hasValue(BASE_TIME);
+    }
+  }
+
+  @Test
+  void links_thatFailEitherWay_leaveTheOthersTheirBaseTime()
+      throws IOException, InterruptedException {
+    try (StubLeasequeryServer server =
+            StubLeasequeryServer.start(
+                query ->
+                    query.linkAddress().toString().contains("db8:1")
+                        ? terminatedByNode(query)
+                        : onePrefix(query));
+        DelegationSync sync = delegationSync(server, List.of(), MANY_LINKS)) {
+      BulkQueryRounds.Round round = sync.queryOnce().orElseThrow();
+
+      assertThat(round.answered).hasSize(100);
+      assertThat(round.failed).hasSize(100);
+      assertThat(round.baseTime()).hasValue(BASE_TIME);
+      assertThat(server.receivedQueries())
+          .filteredOn(query -> !query.baseTimeRequested())
+          .hasSize(7);
+    }
+  }
+
+  @Test
+  void link_unknownToAllServers_doesNotMoveTheRelayToTheLastServer()
+      throws IOException, InterruptedException {
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query ->
+            query.linkAddress().toString().contains(":ff:")
+                ? List.of(refusal(query, 9))
+                : onePrefix(query);
+    RelayScope scope = new RelayScope(REQUESTOR, List.of(), List.of());
+    try (StubLeasequeryServer near = StubLeasequeryServer.start(answer);
+        StubLeasequeryServer far = StubLeasequeryServer.start(answer);
+        DelegationSync sync =
+            new DelegationSync(
+                RouteSamples.options(List.of(near.address(), far.address()), scope),
+                () -> HOST,
+                receiver,
+                System::nanoTime)) {
+      assertThat(sync.queryOnce().orElseThrow().answered).hasSize(2);
+      assertThat(far.receivedQueries()).hasSize(1);
     }
   }
 

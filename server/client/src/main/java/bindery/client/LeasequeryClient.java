@@ -9,6 +9,7 @@ import bindery.wire.MessageType;
 import bindery.wire.QueryEncoder;
 import bindery.wire.ReplyDecoder;
 import bindery.wire.ServerMessage;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.EOFException;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -67,6 +69,8 @@ public final class LeasequeryClient implements Closeable {
   /** Keyed by transaction-id; empty between calls of {@link #ask}. */
   private final Map<Integer, OutstandingQuery> outstanding = new HashMap<>();
 
+  private PipelinePolicy pipelinePolicy;
+  private int outstandingMax;
   private int unansweredSize;
   private int strayMessages;
   private boolean hasAnswered;
@@ -81,6 +85,8 @@ public final class LeasequeryClient implements Closeable {
     this.server = connection.server();
     this.options = options;
     this.observer = observer;
+    outstandingMax = options.outstandingMax();
+    pipelinePolicy = (query, reply) -> options.outstandingMax();
     this.socket = connection.layered();
     this.frames = new FrameReader(connection, options.dataTimeout(), observer);
     observer.opened(
@@ -124,6 +130,10 @@ public final class LeasequeryClient implements Closeable {
       throws UnreachableException {
     return new LeasequeryClient(
         new ServerConnector(options, onSocketCreated).connect(servers), options, observer);
+  }
+
+  void setPipelinePolicy(PipelinePolicy policy) {
+    pipelinePolicy = policy;
   }
 
   /** Returns the connected server. */
@@ -230,35 +240,51 @@ public final class LeasequeryClient implements Closeable {
    */
   private void send(
       Queue<LeaseQuery> waiting, AnswerReceiver receiver, Map<Integer, QueryResult> results) {
-    while (!waiting.isEmpty() && outstanding.size() < options.outstandingMax()) {
-      LeaseQuery query = waiting.element();
-      byte[] frame = QueryEncoder.encode(query);
-      OutstandingQuery sent = new OutstandingQuery(query, frame.length, receiver);
-      if (sendBlockedReason.isPresent()) {
-        results.put(
-            query.transactionId(),
-            sent.abort("the query was not sent: " + sendBlockedReason.get()));
-        waiting.remove();
-        continue;
-      }
-      if (!outstanding.isEmpty() && unansweredSize + frame.length > UNANSWERED_SIZE_MAX) {
-        return;
-      }
+    if (sendBlockedReason.isEmpty() && !waiting.isEmpty() && outstanding.size() < outstandingMax) {
       try {
-        socket.getOutputStream().write(frame);
-        observer.sent(frame);
-        waiting.remove();
-        outstanding.put(query.transactionId(), sent);
-        unansweredSize += frame.length;
-        if (waiting.isEmpty() && options.halfClose()) {
-          socket.shutdownOutput();
-          sendBlockedReason =
-              Optional.of("the connection was half-closed after the previous query");
-        }
+        write(waiting, receiver);
       } catch (IOException e) { // answers in flight can still be read
         sendBlockedReason =
             Optional.of("cannot send to " + server + ": " + options.layer().explain(e));
       }
+    }
+    while (sendBlockedReason.isPresent()
+        && !waiting.isEmpty()
+        && outstanding.size() < outstandingMax) {
+      LeaseQuery query = waiting.remove();
+      results.put(
+          query.transactionId(),
+          new OutstandingQuery(query, 0, receiver)
+              .abort("the query was not sent: " + sendBlockedReason.get()));
+    }
+  }
+
+  // With a single write, the queries fill few packets and reach the server together.
+  private void write(Queue<LeaseQuery> waiting, AnswerReceiver receiver) throws IOException {
+    List<byte[]> encoded = new ArrayList<>();
+    ByteArrayOutputStream joined = new ByteArrayOutputStream();
+    for (LeaseQuery query : waiting) {
+      if (outstanding.size() + encoded.size() >= outstandingMax) {
+        break;
+      }
+      byte[] frame = QueryEncoder.encode(query);
+      int size = unansweredSize + joined.size();
+      if (size > 0 && size + frame.length > UNANSWERED_SIZE_MAX) {
+        break;
+      }
+      encoded.add(frame);
+      joined.writeBytes(frame);
+    }
+    joined.writeTo(socket.getOutputStream());
+    for (byte[] frame : encoded) {
+      observer.sent(frame);
+      LeaseQuery query = waiting.remove();
+      outstanding.put(query.transactionId(), new OutstandingQuery(query, frame.length, receiver));
+      unansweredSize += frame.length;
+    }
+    if (waiting.isEmpty() && options.halfClose()) {
+      socket.shutdownOutput();
+      sendBlockedReason = Optional.of("the connection was half-closed after the previous query");
     }
   }
 
@@ -385,6 +411,14 @@ public final class LeasequeryClient implements Closeable {
     ServerMessage message =
         ReplyDecoder.decode(
             frames.buffer(), frames.offset(), frames.length(), query.query().requestor());
+    if (message instanceof ServerMessage.Reply reply) {
+      int limit = pipelinePolicy.outstandingMax(query.query(), reply);
+      if (limit < 1) {
+        throw new IllegalArgumentException(
+            "the pipeline policy allows " + limit + " queries (expected at least 1)");
+      }
+      outstandingMax = limit;
+    }
     Optional<QueryResult> result = query.accept(message);
     if (result.isPresent()) {
       results.put(transactionId, result.get());

@@ -53,11 +53,17 @@ final class QueryBatch {
    * The result of an attempt over one connection.
    *
    * @param anyCompleted whether any query got its final result
+   * @param anyAnswered whether any of these results is not a refusal
    * @param isTerminated whether the server answered any query with QueryTerminated
    */
-  record Round(boolean anyCompleted, boolean isTerminated) {
+  record Round(boolean anyCompleted, boolean anyAnswered, boolean isTerminated) {
+    static final Round NOTHING = new Round(false, false, false);
+
     Round and(Round other) {
-      return new Round(anyCompleted || other.anyCompleted, isTerminated || other.isTerminated);
+      return new Round(
+          anyCompleted || other.anyCompleted,
+          anyAnswered || other.anyAnswered,
+          isTerminated || other.isTerminated);
     }
   }
 
@@ -114,11 +120,14 @@ final class QueryBatch {
                     Optional.ofNullable(originals.get(query.transactionId())).orElseThrow(),
                     baseTime,
                     data));
-    Round round = new Round(false, false);
+    Round round = Round.NOTHING;
     for (int i = 0; i < toSend.size(); i++) {
       Pending entry = toSend.get(i).withResult(results.get(i), server);
       boolean isFinal = isFinal(entry, results.get(i));
-      round = round.and(new Round(isFinal, isTerminated(results.get(i))));
+      round =
+          round.and(
+              new Round(
+                  isFinal, isFinal && !isRefusal(results.get(i)), isTerminated(results.get(i))));
       pending.put(entry.query().transactionId(), entry);
       if (isFinal) {
         complete(entry);

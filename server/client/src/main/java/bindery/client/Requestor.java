@@ -44,6 +44,7 @@ public final class Requestor implements AutoCloseable {
   private final ClientOptions options;
   private final RetryOptions retries;
   private final ExchangeObserver observer;
+  private final PipelinePolicy pipelinePolicy;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Set<HostPort> wrongProtocolServers =
       new HashSet<>(); // these speak another protocol
@@ -67,6 +68,16 @@ public final class Requestor implements AutoCloseable {
       ClientOptions options,
       RetryOptions retries,
       ExchangeObserver observer) {
+    this(servers, options, retries, observer, (query, reply) -> options.outstandingMax());
+  }
+
+  /** Creates a requestor whose number of pipelined queries depends on each server's replies. */
+  public Requestor(
+      List<HostPort> servers,
+      ClientOptions options,
+      RetryOptions retries,
+      ExchangeObserver observer,
+      PipelinePolicy pipelinePolicy) {
     if (servers.isEmpty() || servers.size() > SERVERS_MAX) {
       throw new IllegalArgumentException(
           "invalid number of servers: " + servers.size() + " (expected 1.." + SERVERS_MAX + ")");
@@ -75,6 +86,7 @@ public final class Requestor implements AutoCloseable {
     this.options = options;
     this.retries = retries;
     this.observer = observer;
+    this.pipelinePolicy = pipelinePolicy;
   }
 
   /**
@@ -167,7 +179,7 @@ public final class Requestor implements AutoCloseable {
    * new connection.
    */
   private QueryBatch.Round runRound(QueryBatch batch) {
-    QueryBatch.Round all = new QueryBatch.Round(false, false);
+    QueryBatch.Round all = QueryBatch.Round.NOTHING;
     int first = current;
     for (int i = 0; i < servers.size(); i++) {
       HostPort server = server(first + i);
@@ -176,11 +188,11 @@ public final class Requestor implements AutoCloseable {
       }
       QueryBatch.Round one = queryServer(server, batch);
       all = all.and(one);
-      if (one.anyCompleted()) {
+      if (one.anyAnswered()) { // being the last to refuse a query does not make a server preferable
         current = (first + i) % servers.size();
-        if (!one.isTerminated()) {
-          return all;
-        }
+      }
+      if (one.anyCompleted() && !one.isTerminated()) {
+        return all;
       }
     }
     return all;
@@ -210,7 +222,7 @@ public final class Requestor implements AutoCloseable {
       client = connectionTo(server);
     } catch (UnreachableException e) {
       batch.recordUnreachable(String.valueOf(e.getMessage()));
-      return new QueryBatch.Round(false, false);
+      return QueryBatch.Round.NOTHING;
     }
     boolean isReusable = false;
     try {
@@ -237,6 +249,7 @@ public final class Requestor implements AutoCloseable {
     try {
       LeasequeryClient fresh =
           LeasequeryClient.connect(List.of(server), options, observer, this::onSocketCreated);
+      fresh.setPipelinePolicy(pipelinePolicy);
       connection = fresh;
       if (isClosed()) { // closed while connecting, when close() could not see the connection
         fresh.close();

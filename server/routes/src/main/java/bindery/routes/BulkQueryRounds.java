@@ -12,6 +12,8 @@ import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.StatusCode;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -37,16 +40,16 @@ final class BulkQueryRounds implements AutoCloseable {
   // The clocks of two servers with the same leases may differ, and a repeated binding does no harm.
   private static final long OVERLAP_SECONDS = 60;
 
-  // Pipelined queries share read barriers at a node. A few are not worth a second connection.
-  private static final int PIPELINE_MIN = 16;
-  private static final int PIPELINE_BATCH = 64;
+  // The queries of a batch share round trips and read barriers. But a node closes the connection
+  // after a query that it terminates, so batches start again with one query after a failure.
+  private static final int BATCH_GROWTH = 32;
 
   // The caller schedules retries.
   private static final RetryOptions NO_RETRY =
       new RetryOptions(1, Duration.ofMillis(1), Duration.ofMillis(1));
 
-  private final Requestor sequential;
-  private final Requestor pipelined;
+  private final NodeDetector nodes = new NodeDetector();
+  private final Requestor requestor;
   private final RelayScope scope;
 
   // The last poll, if the next one may request only the changes since then.
@@ -54,13 +57,13 @@ final class BulkQueryRounds implements AutoCloseable {
   private int partialPolls;
 
   BulkQueryRounds(List<HostPort> servers, ClientOptions options, RelayScope scope) {
-    sequential =
-        new Requestor(servers, options.withOutstandingMax(1), NO_RETRY, ExchangeObserver.NONE);
-    pipelined = new Requestor(servers, options, NO_RETRY, ExchangeObserver.NONE);
+    requestor =
+        new Requestor(
+            servers, options.withOutstandingMax(1), NO_RETRY, ExchangeObserver.NONE, nodes);
     this.scope = scope;
   }
 
-  /** Receives the bindings of a round. Nodes send a base-time, and Kea does not. */
+  /** Receives the bindings of a round. */
   interface BindingReceiver {
     void accept(QuerySubject subject, ClientData data, boolean isFromCluster);
   }
@@ -81,6 +84,9 @@ final class BulkQueryRounds implements AutoCloseable {
     /** The subjects whose answer began twice; the first part may contain leases that have ended. */
     final Set<QuerySubject> restarted = new HashSet<>();
 
+    /** The subjects that a node answered only when no base-time was requested. */
+    final Set<QuerySubject> withoutBaseTime = new HashSet<>();
+
     private final Set<HostPort> servers = new HashSet<>();
     private long bindings;
 
@@ -95,10 +101,10 @@ final class BulkQueryRounds implements AutoCloseable {
           : OptionalLong.empty();
     }
 
-    /** Returns the subjects that a server without base-time answered, such as Kea. */
+    /** Returns the subjects that another server than a node answered, such as Kea. */
     Set<QuerySubject> answeredByFallback() {
       return answered.entrySet().stream()
-          .filter(entry -> entry.getValue().isEmpty())
+          .filter(entry -> entry.getValue().isEmpty() && !withoutBaseTime.contains(entry.getKey()))
           .map(Map.Entry::getKey)
           .collect(Collectors.toSet());
     }
@@ -136,87 +142,121 @@ final class BulkQueryRounds implements AutoCloseable {
 
   private Round queryRound(Set<QuerySubject> subjects, OptionalLong since, BindingReceiver receiver)
       throws InterruptedException {
-    Round round = new Round(since.isEmpty());
-    List<QuerySubject> all = List.copyOf(subjects);
-    RoundReceiver answers = new RoundReceiver(round, all, receiver);
-    int next = 0;
-    // Kea 3.0 loses pipelined queries. So pipeline only if the server sends base-time, as nodes do.
-    while (next < all.size() && round.answered.isEmpty()) {
-      queryOne(next++, since, answers);
-    }
-    if (round.baseTime().isPresent() && all.size() - next > PIPELINE_MIN) {
-      sequential.hangUp();
-      int failures = round.failed.size();
-      while (next < all.size() && round.failed.size() == failures) {
-        int end = Math.min(all.size(), next + PIPELINE_BATCH);
-        pipelined.ask(
-            IntStream.range(next, end).mapToObj(i -> buildQuery(all, i, since)).iterator(),
-            answers);
-        // A server closes the connection after a query that it terminates, and the others fail too.
-        next = round.failed.size() == failures ? end : next;
-      }
-      pipelined.hangUp();
-    }
-    for (; next < all.size(); next++) {
-      if (!round.answered.containsKey(all.get(next)) && !round.unknown.containsKey(all.get(next))) {
-        queryOne(next, since, answers);
-      }
-    }
-    sequential.hangUp();
+    Round round = new RoundRunner(subjects, since, receiver).run();
+    requestor.hangUp();
     return round;
   }
 
-  private LeaseQuery buildQuery(List<QuerySubject> all, int index, OptionalLong since) {
-    return scope.query(all.get(index)).numbered(index).changedWithin(since, OptionalLong.empty());
-  }
-
-  private void queryOne(int index, OptionalLong since, RoundReceiver answers)
-      throws InterruptedException {
-    LeaseQuery query = buildQuery(answers.subjects, index, since);
-    QueryResult unreachable = answers.unreachable;
-    if (unreachable == null) {
-      sequential.ask(List.of(query).iterator(), answers);
-    } else { // Each further query would wait for the same timeouts.
-      answers.ended(query, unreachable, Optional.empty());
-    }
-  }
-
-  /** Receives the answers of one round. The number of a query is the index of its subject. */
-  private static final class RoundReceiver implements AnswerReceiver {
+  /** Sends the queries of one round in batches, and records their results. */
+  private final class RoundRunner implements AnswerReceiver {
     private final Round round;
-    private final List<QuerySubject> subjects;
+    private final Queue<QuerySubject> waiting;
+    private final OptionalLong since;
     private final BindingReceiver receiver;
+
+    // The transaction-id of a query is the index of its subject.
+    private List<QuerySubject> batch = List.of();
+    private boolean wantsBaseTime = true;
+    private int terminatedBatches;
     private @Nullable QueryResult unreachable;
 
-    RoundReceiver(Round round, List<QuerySubject> subjects, BindingReceiver receiver) {
-      this.round = round;
-      this.subjects = subjects;
+    RoundRunner(Set<QuerySubject> subjects, OptionalLong since, BindingReceiver receiver) {
+      round = new Round(since.isEmpty());
+      waiting = new ArrayDeque<>(subjects);
+      this.since = since;
       this.receiver = receiver;
+    }
+
+    Round run() throws InterruptedException {
+      int size = 1;
+      while (!waiting.isEmpty() && unreachable == null) {
+        size = queryNext(size) ? Math.min(size * BATCH_GROWTH, Requestor.BATCH_MAX) : 1;
+      }
+      QueryResult result = unreachable;
+      if (result != null) { // Each further query would wait for the same timeouts.
+        waiting.forEach(subject -> round.failed.put(subject, result));
+      }
+      return round;
+    }
+
+    /** Queries up to this many waiting subjects, and returns true if none failed. */
+    private boolean queryNext(int size) throws InterruptedException {
+      List<QuerySubject> subjects = new ArrayList<>();
+      while (subjects.size() < size && !waiting.isEmpty()) {
+        subjects.add(waiting.remove());
+      }
+      long terminations = nodes.terminations();
+      int waitingBefore = waiting.size();
+      query(subjects);
+      Optional<QuerySubject> failed =
+          subjects.stream().filter(round.failed::containsKey).findFirst();
+      if (failed.isPresent() && wantsBaseTime && nodes.terminations() > terminations) {
+        retryWithoutBaseTime(failed.get());
+      }
+      return failed.isEmpty() && waiting.size() == waitingBefore;
+    }
+
+    /**
+     * Retries a query without base-time, which a node can answer even if the cluster cannot write
+     * to its log. If that succeeds, the rest of the round does without base-time.
+     */
+    private void retryWithoutBaseTime(QuerySubject subject) throws InterruptedException {
+      // Back off exponentially: during a first resync, thousands of queries fail either way.
+      if (Integer.bitCount(++terminatedBatches) > 1) {
+        return;
+      }
+      wantsBaseTime = false;
+      query(List.of(subject));
+      if (round.failed.containsKey(subject)) {
+        wantsBaseTime = true;
+      } else {
+        waiting.addAll(round.failed.keySet());
+        round.failed.clear();
+      }
+    }
+
+    private void query(List<QuerySubject> subjects) throws InterruptedException {
+      batch = subjects;
+      requestor.ask(IntStream.range(0, batch.size()).mapToObj(this::buildQuery).iterator(), this);
+    }
+
+    private LeaseQuery buildQuery(int index) {
+      return scope
+          .query(batch.get(index), wantsBaseTime)
+          .numbered(index)
+          .changedWithin(since, OptionalLong.empty());
     }
 
     @Override
     public void clientData(LeaseQuery query, OptionalLong time, ClientData data) {
       round.bindings++;
-      receiver.accept(subjects.get(query.transactionId()), data, time.isPresent());
+      receiver.accept(batch.get(query.transactionId()), data, nodes.isLastReplyFromNode());
     }
 
     @Override
     public boolean restarts(LeaseQuery query) {
-      round.restarted.add(subjects.get(query.transactionId()));
+      round.restarted.add(batch.get(query.transactionId()));
       return true;
     }
 
     @Override
     public void ended(LeaseQuery query, QueryResult result, Optional<HostPort> server) {
-      QuerySubject subject = subjects.get(query.transactionId());
+      QuerySubject subject = batch.get(query.transactionId());
       round.failed.remove(subject);
       if (result.outcome() == Outcome.COMPLETE || result.outcome() == Outcome.NOTHING_FOUND) {
         round.answered.put(subject, result.baseTime());
         server.ifPresent(round.servers::add);
+        if (!wantsBaseTime && nodes.isLastReplyFromNode()) {
+          round.withoutBaseTime.add(subject);
+        }
       } else if (subject.isLink()
           && result.outcome() == Outcome.REFUSED
           && result.status().code().equals(StatusCode.NOT_CONFIGURED)) {
         round.unknown.put(subject, result);
+      } else if (batch.size() > 1
+          && result.outcome() == Outcome.INCOMPLETE
+          && result.status().isSuccess()) {
+        waiting.add(subject); // another query may have ended the connection
       } else {
         round.failed.put(subject, result);
         unreachable = result.outcome() == Outcome.UNREACHABLE ? result : null;
@@ -232,7 +272,6 @@ final class BulkQueryRounds implements AutoCloseable {
 
   @Override
   public void close() {
-    sequential.close();
-    pipelined.close();
+    requestor.close();
   }
 }

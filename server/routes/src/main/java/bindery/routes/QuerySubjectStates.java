@@ -75,6 +75,7 @@ final class QuerySubjectStates {
     move(round.unknown.keySet(), unknown);
     move(round.failed.keySet(), failed);
     makeDue(round.restarted.stream().filter(round.answered::containsKey).toList());
+    makeDue(round.withoutBaseTime); // a subscription needs a base-time to start from
   }
 
   private void move(Set<QuerySubject> subjects, Set<QuerySubject> state) {

@@ -41,17 +41,17 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
     return subjects;
   }
 
-  LeaseQuery query(QuerySubject subject) {
+  LeaseQuery query(QuerySubject subject, boolean wantsBaseTime) {
     return (subject.isLink()
             ? LeaseQuery.byLink(0, requestor, subject.link())
             : LeaseQuery.of(0, requestor, subject.key()))
-        .requesting(OPTIONS);
+        .requesting(wantsBaseTime ? OPTIONS : Set.of(OptionCode.LQ_RELAY_DATA));
   }
 
   /** Returns the subscription to one subject, or to all bindings if there is none. */
   ActiveQuery subscription(Optional<QuerySubject> subject) {
     return subject
-        .map(one -> ActiveQuery.of(query(one)))
+        .map(one -> ActiveQuery.of(query(one, true)))
         .orElseGet(() -> ActiveQuery.ofAll(0, requestor).requesting(OPTIONS));
   }
 }

@@ -1,0 +1,48 @@
+package bindery.routes;
+
+import bindery.client.PipelinePolicy;
+import bindery.client.Requestor;
+import bindery.model.Duid;
+import bindery.wire.LeaseQuery;
+import bindery.wire.ServerMessage;
+import bindery.wire.StatusCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distinguishes nodes from other servers by their replies, and allows pipelining only to nodes,
+ * because Kea 3.0 loses pipelined queries.
+ *
+ * <p>A node sends a base-time on request, even with a refusal, and Kea never does. If a query
+ * requests none, the DUID from such an earlier reply identifies the cluster. Not thread-safe.
+ */
+final class NodeDetector implements PipelinePolicy {
+  private @Nullable Duid clusterId;
+  private boolean isLastReplyFromNode;
+  private long terminations;
+
+  @Override
+  public int outstandingMax(LeaseQuery query, ServerMessage.Reply reply) {
+    isLastReplyFromNode =
+        query.baseTimeRequested()
+            ? reply.baseTime().isPresent()
+            : reply.serverId().equals(clusterId);
+    if (!isLastReplyFromNode) {
+      return 1;
+    }
+    clusterId = reply.serverId();
+    if (reply.status().code().equals(StatusCode.QUERY_TERMINATED)) {
+      terminations++;
+      return 1; // the node reads no further query on this connection
+    }
+    return Requestor.BATCH_MAX;
+  }
+
+  boolean isLastReplyFromNode() {
+    return isLastReplyFromNode;
+  }
+
+  /** Returns how many queries nodes have refused with QueryTerminated. */
+  long terminations() {
+    return terminations;
+  }
+}
