@@ -12,12 +12,12 @@ import java.util.regex.Pattern;
  * @param <T> the parsed type
  */
 public final class Quantity<T> {
-  /** A positive duration. */
+  /** A positive duration. A month ({@code mo}) is 30 days, and a year ({@code y}) is 365. */
   public static final Quantity<Duration> DURATION =
       new Quantity<>(
           "a duration",
-          "500ms, 30s, 5m, 24h or 7d",
-          Pattern.compile("(\\d{1,9})(ms|s|m|h|d)"),
+          "500ms, 30s, 5m, 24h, 7d, 6mo or 1y",
+          Pattern.compile("(\\d{1,9})(ms|s|m|h|d|mo|y)"),
           Quantity::duration);
 
   /** A percentage, parsed to thousandths. */
@@ -112,6 +112,8 @@ public final class Quantity<T> {
       case "s" -> Duration.ofSeconds(amount);
       case "m" -> Duration.ofMinutes(amount);
       case "h" -> Duration.ofHours(amount);
+      case "mo" -> Duration.ofDays(30 * amount);
+      case "y" -> Duration.ofDays(365 * amount);
       default -> Duration.ofDays(amount);
     };
   }

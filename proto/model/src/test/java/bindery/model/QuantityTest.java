@@ -10,7 +10,15 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class QuantityTest {
   @ParameterizedTest
-  @CsvSource({"500ms, PT0.5S", "30s, PT30S", "5m, PT5M", "24h, PT24H", "7d, PT168H"})
+  @CsvSource({
+    "500ms, PT0.5S",
+    "30s, PT30S",
+    "5m, PT5M",
+    "24h, PT24H",
+    "7d, PT168H",
+    "6mo, P180D",
+    "2y, P730D"
+  })
   void parse_duration_inEveryUnit(String text, Duration duration) {
     assertThat(Quantity.DURATION.parse(text)).isEqualTo(duration);
   }
@@ -24,12 +32,12 @@ final class QuantityTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"7", "7w", "0s", "-1s", "1.5h", "''"})
+  @CsvSource({"7", "7w", "6M", "0s", "-1s", "1.5h", "''"})
   void parse_invalidDuration_throwsWithTextAndExamples(String text) {
     assertThatThrownBy(() -> Quantity.DURATION.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("\"" + text + "\" is not valid: ")
-        .hasMessageContaining("expected a duration such as 500ms, 30s, 5m, 24h or 7d");
+        .hasMessageContaining("expected a duration such as 500ms, 30s, 5m, 24h, 7d, 6mo or 1y");
   }
 
   @Test

@@ -6,6 +6,8 @@ import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;
 import bindery.v1.ChangeMembersRequest;
 import bindery.v1.ChangeMembersResponse;
+import bindery.v1.CountHistoryRequest;
+import bindery.v1.CountHistoryResponse;
 import bindery.v1.FinalizeUpgradeRequest;
 import bindery.v1.FinalizeUpgradeResponse;
 import bindery.v1.FlushRequest;
@@ -123,6 +125,14 @@ public final class AdminClient implements StatusReader {
   public SetSettingsResponse setSettings(SetSettingsRequest request)
       throws ApiException, InterruptedException {
     return call(Effect.IDEMPOTENT_WRITE, stub -> stub.setSettings(request));
+  }
+
+  /** Counts the history records that this retention would delete. Fails on nodes up to 0.5.0. */
+  public CountHistoryResponse countHistory(long retainSeconds)
+      throws ApiException, InterruptedException {
+    CountHistoryRequest request =
+        CountHistoryRequest.newBuilder().setRetainHistorySeconds(retainSeconds).build();
+    return call(Effect.READ, stub -> stub.countHistory(request));
   }
 
   /**

@@ -120,9 +120,9 @@ public final class Commands {
         () ->
             new CommandLine(new LinkGroup())
                 .addSubcommand(new LinkListCommand())
-                .addSubcommand(new LinkPutCommand())
-                .addSubcommand(new LinkDeleteCommand())
-                .addSubcommand(new LinkImportKeaCommand()));
+                .addSubcommand(new LinkPutCommand(invocation))
+                .addSubcommand(new LinkDeleteCommand(invocation))
+                .addSubcommand(new LinkImportKeaCommand(invocation)));
     commands.add("query", () -> queryGroup(invocation));
     commands.add("lease", () -> LookupCommands.lease(invocation));
     commands.add("relay", () -> LookupCommands.relay(invocation));
@@ -132,7 +132,7 @@ public final class Commands {
         () ->
             new CommandLine(new SourceGroup())
                 .addSubcommand(new SourceListCommand())
-                .addSubcommand(new SourceCommands.AcceptSweep())
+                .addSubcommand(new SourceCommands.AcceptSweep(invocation))
                 .addSubcommand(new SourceCommands.Remove(invocation))
                 .addSubcommand(new SourceCommands.RemoveFeeder()));
     commands.add(
@@ -142,8 +142,8 @@ public final class Commands {
                 .addSubcommand(new MemberListCommand())
                 .addSubcommand(new MemberCommands.Add())
                 .addSubcommand(new MemberCommands.Promote())
-                .addSubcommand(new MemberCommands.Remove())
-                .addSubcommand(new MemberCommands.Replace()));
+                .addSubcommand(new MemberCommands.Remove(invocation))
+                .addSubcommand(new MemberCommands.Replace(invocation)));
     commands.add("move-leader", () -> new CommandLine(new MemberCommands.MoveLeader()));
     commands.add(
         "snapshot",
@@ -154,7 +154,8 @@ public final class Commands {
                 .addSubcommand(new SnapshotRestoreCommand()));
     commands.add(
         "settings",
-        () -> new CommandLine(new SettingsGroup()).addSubcommand(new SettingsSetCommand()));
+        () ->
+            new CommandLine(new SettingsGroup()).addSubcommand(new SettingsSetCommand(invocation)));
     commands.add("status", () -> new CommandLine(new StatusCommand(invocation)));
     commands.add("health", () -> new CommandLine(new HealthCommand(invocation)));
     commands.add("cert", CertCommands::group);

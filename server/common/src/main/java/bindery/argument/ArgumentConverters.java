@@ -107,7 +107,7 @@ public final class ArgumentConverters {
   /** Parses an RFC 3339 time, Unix seconds, or a duration before {@code now}. */
   static Instant parseTime(String text, Instant now) {
     if (Quantity.DURATION.isForm(text)) {
-      return now.minus(Quantity.DURATION.parse(text));
+      return now.minus(parseDuration(text));
     }
     try {
       return text.matches("\\d{1,11}")

@@ -55,7 +55,7 @@ public final class Confirmation {
           e);
     }
     if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-      throw new CommandException(ExitCode.ERROR, "cancelled; nothing was changed");
+      throw new CommandException(ExitCode.ERROR, "cancelled; nothing was removed");
     }
   }
 }

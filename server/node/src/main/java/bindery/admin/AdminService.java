@@ -6,6 +6,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.SetCluster;
 import bindery.raft.Replica;
 import bindery.raft.model.MemberChange;
+import bindery.store.HistoryCounter;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.LevelRules;
@@ -16,6 +17,8 @@ import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;
 import bindery.v1.ChangeMembersRequest;
 import bindery.v1.ChangeMembersResponse;
+import bindery.v1.CountHistoryRequest;
+import bindery.v1.CountHistoryResponse;
 import bindery.v1.FinalizeUpgradeRequest;
 import bindery.v1.FinalizeUpgradeResponse;
 import bindery.v1.FlushRequest;
@@ -43,6 +46,8 @@ import org.slf4j.LoggerFactory;
 /** Implements the gRPC service {@code bindery.v1.Admin}. Close it before its replica. */
 public final class AdminService extends AdminGrpc.AdminImplBase implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
+  // Limits how long a count occupies one of the API's threads.
+  private static final long HISTORY_COUNT_MAX = 1_000_000;
 
   private final Replica replica;
   private final NodeInfo nodeInfo;
@@ -129,15 +134,19 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
       response.onCompleted();
     } catch (StoreException e) {
       LOG.error("event=store_fault cannot read the store during verification; check the disk", e);
-      response.onError(
-          Status.INTERNAL
-              .withDescription("cannot read the store: " + e.getMessage())
-              .withCause(e)
-              .asException());
-      replica.reportCorruption(e);
+      reportUnreadableStore(e, response);
     } finally {
       verifying.release();
     }
+  }
+
+  private void reportUnreadableStore(StoreException e, StreamObserver<?> response) {
+    response.onError(
+        Status.INTERNAL
+            .withDescription("cannot read the store: " + e.getMessage())
+            .withCause(e)
+            .asException());
+    replica.reportCorruption(e);
   }
 
   @Override
@@ -224,6 +233,27 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
     } catch (IllegalArgumentException e) {
       response.onError(
           Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+    }
+  }
+
+  @Override
+  public void countHistory(
+      CountHistoryRequest request, StreamObserver<CountHistoryResponse> response) {
+    try (StoreView view = replica.store().view()) {
+      long seconds =
+          ClusterSettingsMapper.checkSeconds("retain_history", request.getRetainHistorySeconds());
+      long count = HistoryCounter.countOlderThan(view, seconds, HISTORY_COUNT_MAX + 1);
+      response.onNext(
+          CountHistoryResponse.newBuilder()
+              .setRecords(Math.min(count, HISTORY_COUNT_MAX))
+              .setTruncated(count > HISTORY_COUNT_MAX)
+              .build());
+      response.onCompleted();
+    } catch (IllegalArgumentException e) {
+      response.onError(
+          Status.INVALID_ARGUMENT.withDescription(e.getMessage()).asRuntimeException());
+    } catch (StoreException e) {
+      reportUnreadableStore(e, response);
     }
   }
 

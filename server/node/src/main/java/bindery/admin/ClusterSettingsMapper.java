@@ -91,7 +91,7 @@ final class ClusterSettingsMapper {
     return settings.build();
   }
 
-  private static long checkSeconds(String name, long seconds) {
+  static long checkSeconds(String name, long seconds) {
     if (seconds < 1 || seconds > SECONDS_MAX) {
       throw new IllegalArgumentException(
           "%s_seconds %s (expected 1..%s)"

@@ -1,9 +1,12 @@
 package bindery.admin;
 
 import bindery.base.Plural;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
+import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.v1.JobStatus;
+import java.util.List;
 
 /** Converts an unfinished background job to its API status and to an operator warning. */
 public final class JobStatusMapper {
@@ -19,6 +22,26 @@ public final class JobStatusMapper {
         .setLive(job.getSweep().getLive())
         .setGoing(job.getSweep().getGoing())
         .build();
+  }
+
+  /** Like {@link #toProto(Job)}, but also names the feeder that caused a sweep. */
+  public static JobStatus toProto(Job job, List<Source> sources) {
+    return toProto(job).toBuilder().addAllFeeders(findFeeders(job.getSweep(), sources)).build();
+  }
+
+  // Each resync has its own generation, but a feeder stores only that of its last one.
+  private static List<String> findFeeders(Sweep sweep, List<Source> sources) {
+    List<Feeder> candidates =
+        sources.stream()
+            .filter(source -> source.getName().equals(sweep.getSource()))
+            .flatMap(source -> source.getFeedersList().stream())
+            .filter(feeder -> feeder.getSyncGeneration() >= sweep.getGeneration())
+            .toList();
+    List<Feeder> exact =
+        candidates.stream()
+            .filter(feeder -> feeder.getSyncGeneration() == sweep.getGeneration())
+            .toList();
+    return (exact.isEmpty() ? candidates : exact).stream().map(Feeder::getName).toList();
   }
 
   private static JobStatus.Kind kind(Job job) {

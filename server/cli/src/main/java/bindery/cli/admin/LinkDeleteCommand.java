@@ -7,7 +7,9 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.v1.DeleteLinkResponse;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "delete",
     description = {
       "Deletes a link, but keeps its bindings. They are reassigned by their relay data or"
-          + " subnet.",
+          + " subnet. A running feeder restores a link that its Kea server still has.",
+      "On a terminal, it first counts the link's leases and asks.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {"", "Example: bindery link delete access-7"},
@@ -39,12 +42,22 @@ public final class LinkDeleteCommand extends BaseCommand {
       description = "Deletes the link only if its current version is N.")
   private @Nullable Long expectedVersion;
 
+  @Mixin private final Confirmation confirmation;
+
+  public LinkDeleteCommand(Invocation invocation) {
+    confirmation = new Confirmation(invocation);
+  }
+
   @Override
   public Integer call() throws CommandException, InterruptedException {
     OptionalLong expected =
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     DeleteLinkResponse response;
     try (ServerList servers = api.servers()) {
+      if (confirmation.isRequired()) {
+        new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+            .confirmDeletion(name);
+      }
       response = new LinkClient(servers, api.timeout()).delete(name, expected);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

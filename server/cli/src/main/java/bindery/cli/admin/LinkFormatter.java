@@ -37,6 +37,20 @@ final class LinkFormatter {
         Long.toUnsignedString(link.getVersion()));
   }
 
+  /** Names each part of the link's definition, such as {@code pool 3fff::/32}. */
+  static List<String> parts(Link link) {
+    return Stream.of(
+            prefixes(link.getPrefixesList()).stream().map(prefix -> "prefix " + prefix),
+            prefixes(link.getPoolsList()).stream().map(pool -> "pool " + pool),
+            aliases(link).stream().map(alias -> "alias " + alias),
+            link.getSubnetsList().stream()
+                .map(subnet -> "subnet " + subnet.getSource() + ":" + subnet.getSubnetId()),
+            link.getInterfaceIdsList().stream()
+                .map(id -> "interface-id " + id.getSource() + ":" + text(id)))
+        .flatMap(parts -> parts)
+        .toList();
+  }
+
   static String describeMoved(long moved, long job) {
     return Plural.of(moved, "binding")
         + " moved"

@@ -8,7 +8,9 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.kea.config.KeaConfigLinks;
 import bindery.kea.config.KeaConfigReader;
 import bindery.kea.link.LinkImporter;
@@ -32,6 +34,7 @@ import picocli.CommandLine.Parameters;
       "A subnet joins the link that already has its prefix, so the servers of an HA pair share"
           + " links. A subnet or relay that the file now puts on another link is moved.",
       "A link loses the prefixes, pools, aliases and subnets that the file no longer has, unless you named the link or another source shares it. A link that is not in the file is kept.",
+      "On a terminal, it asks before it removes a subnet or relay that valid leases use.",
       "Included files are looked up next to the file that includes them.",
       "Invalid parts of the file are reported and skipped (exit code 1). If the cluster refuses a"
           + " link, no link is changed (exit code 5); with a feeder certificate or older nodes, the"
@@ -60,6 +63,12 @@ public final class LinkImportKeaCommand extends BaseCommand {
       description = "Kea's configuration file (kea-dhcp6.conf), or a saved response to config-get.")
   private Path file = Path.of("");
 
+  @Mixin private final Confirmation confirmation;
+
+  public LinkImportKeaCommand(Invocation invocation) {
+    confirmation = new Confirmation(invocation);
+  }
+
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     PrintWriter err = err();
@@ -75,7 +84,12 @@ public final class LinkImportKeaCommand extends BaseCommand {
     LinkImporter.Result outcome;
     try (ServerList servers = api.servers()) {
       LinkClient client = new LinkClient(servers, api.timeout());
-      outcome = LinkImporter.atomic(client, err::println).apply(links, source.text());
+      LinkImporter importer = LinkImporter.atomic(client, err::println);
+      if (confirmation.isRequired()) {
+        new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+            .confirmImport(importer.findLinksInUse(links, source.text()));
+      }
+      outcome = importer.apply(links, source.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");
     } finally {

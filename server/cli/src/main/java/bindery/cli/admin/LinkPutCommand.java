@@ -7,7 +7,9 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Creates a link, or completely replaces the link of that name. Bindings are then reassigned"
           + " to links by their relay data or subnet.",
+      "On a terminal, it asks before it removes anything from an existing link.",
       LinkGroup.UNKNOWN_OUTCOME_HELP
     },
     footer = {
@@ -102,6 +105,12 @@ public final class LinkPutCommand extends BaseCommand {
           "Changes the link only if its current version is N. With 0, the link must not exist yet.")
   private @Nullable Long expectedVersion;
 
+  @Mixin private final Confirmation confirmation;
+
+  public LinkPutCommand(Invocation invocation) {
+    confirmation = new Confirmation(invocation);
+  }
+
   @Override
   public Integer call() throws CommandException, InterruptedException {
     Link.Builder link = Link.newBuilder().setName(name);
@@ -119,6 +128,10 @@ public final class LinkPutCommand extends BaseCommand {
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     PutLinkResponse response;
     try (ServerList servers = api.servers()) {
+      if (confirmation.isRequired()) {
+        new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+            .confirmReplacement(link.build());
+      }
       response = new LinkClient(servers, api.timeout()).put(link.build(), expected);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

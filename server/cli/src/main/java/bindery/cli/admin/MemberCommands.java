@@ -9,7 +9,9 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.v1.ChangeMembersRequest;
 import bindery.v1.MemberAddress;
 import bindery.v1.ReplaceMember;
@@ -25,11 +27,18 @@ import picocli.CommandLine.Parameters;
  */
 public abstract sealed class MemberCommands extends BaseCommand {
 
+  private static final String CONFIRMATION_HELP =
+      "On a terminal, it asks before it removes a voter that is running.";
+
   @Mixin private ApiArguments api = new ApiArguments();
 
   abstract ChangeMembersRequest request();
 
   abstract String successMessage();
+
+  /** Returns normally if the request may be sent. */
+  void confirm(ServerList servers, Duration timeout)
+      throws ApiException, CommandException, InterruptedException {}
 
   /** Lets a subclass record the cluster's state before the change. */
   void beforeChange(AdminClient admin) throws InterruptedException {}
@@ -42,6 +51,7 @@ public abstract sealed class MemberCommands extends BaseCommand {
   @Override
   public final Integer call() throws CommandException, InterruptedException {
     try (ServerList servers = api.servers()) {
+      confirm(servers, api.timeout());
       AdminClient admin = new AdminClient(servers, api.timeout());
       beforeChange(admin);
       var unused = admin.changeMembers(request());
@@ -113,13 +123,29 @@ public abstract sealed class MemberCommands extends BaseCommand {
       name = "remove",
       description = {
         "Permanently removes a member. Its data directory cannot be reused. Fails if the member is"
-            + " the leader, or if the remaining members would have no quorum."
+            + " the leader, or if the remaining members would have no quorum.",
+        CONFIRMATION_HELP
       },
       footer = {"", "Example: bindery member remove n4 --server n1"},
       mixinStandardHelpOptions = true)
   public static final class Remove extends MemberCommands {
     @Parameters(index = "0", paramLabel = "NAME", description = "Name of the member.")
     private Name name = new Name("");
+
+    @Mixin private final Confirmation confirmation;
+
+    public Remove(Invocation invocation) {
+      confirmation = new Confirmation(invocation);
+    }
+
+    @Override
+    void confirm(ServerList servers, Duration timeout)
+        throws ApiException, CommandException, InterruptedException {
+      if (confirmation.isRequired()) {
+        new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
+            .confirmRemoval(name.text());
+      }
+    }
 
     @Override
     ChangeMembersRequest request() {
@@ -138,7 +164,8 @@ public abstract sealed class MemberCommands extends BaseCommand {
         "Replaces a running or failed member with a new node. Adds the node, waits until it has"
             + " caught up, then promotes it and removes the old member.",
         "The new node must already be running, with a new name, an empty data directory and join:"
-            + " true. To resume after an interruption, run the command again."
+            + " true. To resume after an interruption, run the command again.",
+        CONFIRMATION_HELP
       },
       footer = {"", "Example: bindery member replace n3 n4 10.0.0.4:5471 --server n1"},
       mixinStandardHelpOptions = true)
@@ -154,6 +181,21 @@ public abstract sealed class MemberCommands extends BaseCommand {
         paramLabel = "HOST:PORT",
         description = "Raft address of the new member.")
     private RaftEndpoint address = new RaftEndpoint("");
+
+    @Mixin private final Confirmation confirmation;
+
+    public Replace(Invocation invocation) {
+      confirmation = new Confirmation(invocation);
+    }
+
+    @Override
+    void confirm(ServerList servers, Duration timeout)
+        throws ApiException, CommandException, InterruptedException {
+      if (confirmation.isRequired()) {
+        new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
+            .confirmRemoval(name.text());
+      }
+    }
 
     @Override
     ChangeMembersRequest request() {

@@ -7,7 +7,9 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
+import bindery.command.Invocation;
 import bindery.model.Quantity;
 import bindery.node.config.NodeSettings;
 import bindery.v1.SetSettingsRequest;
@@ -24,6 +26,8 @@ import picocli.CommandLine.Option;
     description = {
       "Changes cluster-wide settings. The new values apply at once and override every node's"
           + " configuration file. Omitted settings are unchanged.",
+      "A DURATION ends in s, m (minutes), h, d, mo (30 days) or y (365 days). A shorter retention"
+          + " deletes older records at once. On a terminal, the command first counts them and asks.",
       "bindery status shows the current values."
     },
     footer = {"", "Example: bindery settings set --sweep-limit 20%% --server n1"},
@@ -43,7 +47,7 @@ public final class SettingsSetCommand extends BaseCommand {
       names = "--retain-history",
       paramLabel = "DURATION",
       description =
-          "How long to keep who held each lease, for bindery lease history, such as 90d. Until it is set, it equals --retain-ended.")
+          "How long to keep who held each lease, for bindery lease history, such as 90d or 6mo. Until it is set, it equals --retain-ended.")
   private @Nullable Duration retainHistory;
 
   @Option(
@@ -59,10 +63,20 @@ public final class SettingsSetCommand extends BaseCommand {
       description = "A percentage, such as 10%%. " + NodeSettings.SWEEP_LIMIT_RULE)
   private @Nullable String sweepLimit;
 
+  @Mixin private final Confirmation confirmation;
+
+  public SettingsSetCommand(Invocation invocation) {
+    confirmation = new Confirmation(invocation);
+  }
+
   @Override
   public Integer call() throws CommandException, InterruptedException {
     SetSettingsRequest request = request();
     try (ServerList servers = api.servers()) {
+      if (confirmation.isRequired()) {
+        new RetentionPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+            .confirm(request);
+      }
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
       printMessage("settings changed at revision " + revision);
     } catch (ApiException e) {

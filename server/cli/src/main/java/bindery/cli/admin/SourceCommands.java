@@ -8,14 +8,12 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
-import java.io.IOException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -23,6 +21,11 @@ import picocli.CommandLine.Parameters;
  * or a feeder.
  */
 public abstract sealed class SourceCommands extends BaseCommand {
+
+  static final String RUNNING_FEEDER_HELP =
+      "Stop its feeders first: a running feeder creates the source again, and resyncs.";
+  static final String WRONG_SWEEP_HELP =
+      "Do not accept the sweep if the DHCPv6 server has lost its leases, or if an old file was imported.";
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -33,14 +36,14 @@ public abstract sealed class SourceCommands extends BaseCommand {
   abstract long send(SourceClient client, String source) throws ApiException, InterruptedException;
 
   /** Returns normally if the request may be sent. */
-  void confirm(ServerList servers, Duration timeout, String source, PrintWriter err)
-      throws CommandException, IOException, InterruptedException {}
+  void confirm(ServerList servers, Duration timeout, String source)
+      throws ApiException, CommandException, InterruptedException {}
 
   @Override
-  public final Integer call() throws CommandException, IOException, InterruptedException {
+  public final Integer call() throws CommandException, InterruptedException {
     long job;
     try (ServerList servers = api.servers()) {
-      confirm(servers, api.timeout(), name.text(), err());
+      confirm(servers, api.timeout(), name.text());
       job = send(new SourceClient(servers, api.timeout()), name.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery source list");
@@ -55,16 +58,29 @@ public abstract sealed class SourceCommands extends BaseCommand {
   @Command(
       name = "accept-sweep",
       description = {
-        "Removes the leases that a source's resync omitted and that are on hold. A hold begins if"
-            + " they are more than sweep-limit of the source's live leases and more than 1,000, or"
-            + " more than half and more than 20. It ends by itself when they have returned or expired."
-            + " Check the count with bindery source list first: if"
-            + " the DHCPv6 server restarted with an empty lease file, all its leases would be"
-            + " removed."
+        "Removes the leases that a source's resync omitted and that are on hold. On a terminal,"
+            + " it first shows their number and the feeder that omitted them, and asks.",
+        WRONG_SWEEP_HELP,
+        "See --sweep-limit in bindery settings set for when a sweep is put on hold."
       },
       footer = {"", "Example: bindery source accept-sweep kea1"},
       mixinStandardHelpOptions = true)
   public static final class AcceptSweep extends SourceCommands {
+    @Mixin private final Confirmation confirmation;
+
+    public AcceptSweep(Invocation invocation) {
+      confirmation = new Confirmation(invocation);
+    }
+
+    @Override
+    void confirm(ServerList servers, Duration timeout, String source)
+        throws ApiException, CommandException, InterruptedException {
+      if (confirmation.isRequired()) {
+        new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
+            .confirmSweep();
+      }
+    }
+
     @Override
     long send(SourceClient client, String source) throws ApiException, InterruptedException {
       return client.acceptSweep(source).getJob();
@@ -75,27 +91,24 @@ public abstract sealed class SourceCommands extends BaseCommand {
       name = "remove",
       description = {
         "Removes a source, its feeders and its leases. Leases that another source also holds are"
-            + " kept. Further updates from its running feeders are refused. On a terminal, it first counts the leases and asks."
+            + " kept. On a terminal, it first counts the leases and asks.",
+        RUNNING_FEEDER_HELP
       },
       footer = {"", "Example: bindery source remove old-kea"},
       mixinStandardHelpOptions = true)
   public static final class Remove extends SourceCommands {
-    private final Invocation invocation;
-
-    @Option(
-        names = {"-y", "--yes"},
-        description = "Does not ask for confirmation.")
-    private boolean isConfirmed;
+    @Mixin private final Confirmation confirmation;
 
     public Remove(Invocation invocation) {
-      this.invocation = invocation;
+      confirmation = new Confirmation(invocation);
     }
 
     @Override
-    void confirm(ServerList servers, Duration timeout, String source, PrintWriter err)
-        throws CommandException, IOException, InterruptedException {
-      if (!isConfirmed && invocation.isInteractive()) {
-        new RemovalPrompt(servers, timeout, source).ask(invocation.in(), err);
+    void confirm(ServerList servers, Duration timeout, String source)
+        throws ApiException, CommandException, InterruptedException {
+      if (confirmation.isRequired()) {
+        new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
+            .confirmRemoval();
       }
     }
 

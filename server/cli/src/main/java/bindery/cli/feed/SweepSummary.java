@@ -32,8 +32,8 @@ final class SweepSummary {
     long toRemove = sweep.getGoing();
     if (sweep.getKind() == JobStatus.Kind.SWEEP_HELD) {
       return String.format(
-          "Resync finished, but it would remove %s of %s. They are on hold until they return or"
-              + " expire. To remove them now, run: bindery source accept-sweep %s",
+          "Resync finished, but it would remove %s of %s. They are on hold."
+              + " To remove them, run: bindery source accept-sweep %s",
           toRemove, Plural.of(sweep.getLive(), "lease"), source);
     }
     return toRemove == 0

@@ -29,7 +29,8 @@ import picocli.CommandLine.Option;
     },
     footer = {
       "",
-      "Exit codes: 0 a holder was found, 4 nobody held it, 6 no holder is certain and the cluster"
+      "Exit codes: 0 a holder is certain for at least part of the time,"
+          + " 4 nobody held it, 6 no holder is certain and the cluster"
           + " does not know all or part of that time.",
       "",
       "Example: bindery lease history 2001:db8:a::17 --at 2026-03-17T14:00Z",

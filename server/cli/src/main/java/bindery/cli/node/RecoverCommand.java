@@ -130,7 +130,8 @@ public final class RecoverCommand extends BaseCommand {
     printMessage(
         String.format(
             "2. Move %s away and keep it unchanged. Move %s to its place, and make the"
-                + " node's user its owner (chown -R). Start %s with itself as the only member.",
+                + " node's user its owner (chown -R). Start %s with itself as the only member,"
+                + " and without join: true.",
             data, into, node));
     printMessage(
         "3. Point every feeder at the new node. Each feeder resyncs automatically; bindery source"

@@ -135,7 +135,23 @@ public final class LinkImporter {
    */
   public Result apply(KeaConfigLinks config, String source)
       throws ApiException, InterruptedException {
-    return apply(config.links(), config.problems().isEmpty() && !config.hasConfigBackend(), source);
+    return apply(config.links(), isComplete(config), source);
+  }
+
+  private static boolean isComplete(KeaConfigLinks config) {
+    return config.problems().isEmpty() && !config.hasConfigBackend();
+  }
+
+  /**
+   * Returns the links from which an {@link #atomic} import would remove something that a live lease
+   * may use. Changes nothing.
+   */
+  public List<String> findLinksInUse(KeaConfigLinks config, String source)
+      throws ApiException, InterruptedException {
+    LinkImporter cautious = new LinkImporter(client, listener);
+    ImportRun run = cautious.new ImportRun(config.links(), isComplete(config), source);
+    run.replan();
+    return run.kept;
   }
 
   /**

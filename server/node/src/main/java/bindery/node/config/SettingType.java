@@ -141,7 +141,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
     Duration from = parseDuration(min);
     Duration to = parseDuration(max);
     return new SettingType<>(
-        "a duration from " + min + " to " + max + ", such as " + Quantity.DURATION.examples(),
+        "a duration from " + min + " to " + max + ", such as 500ms, 30s or 5m",
         text -> checkRange(parseDuration(text), from, to));
   }
 

@@ -1,0 +1,49 @@
+package bindery.cli.admin;
+
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
+import bindery.apiclient.LookupClient;
+import bindery.apiclient.ServerList;
+import bindery.base.Plural;
+import bindery.command.CommandException;
+import bindery.command.Confirmation;
+import bindery.v1.ExportLeasesRequest;
+import bindery.v1.FoundLease;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
+
+/** Lets the prompt of a destructive command read the cluster's state and ask the operator. */
+record PromptContext(
+    Confirmation confirmation, ServerList servers, Duration timeout, PrintWriter err) {
+  /** Blocks until the operator answers, and throws unless the answer is yes. */
+  void ask(List<String> consequences, String question) throws CommandException {
+    confirmation.ask(err, consequences, question);
+  }
+
+  AdminClient admin() {
+    return new AdminClient(servers, timeout);
+  }
+
+  /**
+   * Scans all leases, and returns a text such as {@code 3 valid leases}. A failed scan is only
+   * noted in the text, because it must not prevent the command.
+   */
+  String countLeases(Predicate<FoundLease> filter) throws InterruptedException {
+    err.println("counting the leases ...");
+    err.flush();
+    AtomicLong count = new AtomicLong();
+    try {
+      var unused =
+          new LookupClient(servers, timeout)
+              .export(
+                  ExportLeasesRequest.getDefaultInstance(),
+                  page -> count.addAndGet(page.getLeasesList().stream().filter(filter).count()));
+      return Plural.of(count.get(), "valid lease");
+    } catch (ApiException e) {
+      return "an unknown number of leases (not counted: " + e.getMessage() + ")";
+    }
+  }
+}
