@@ -135,6 +135,21 @@ final class ApiTlsTest {
   }
 
   @Test
+  void change_isLoggedWithTheCertificatesName() throws Exception {
+    try (CapturedLog audit = CapturedLog.of("bindery.audit")) {
+      withClient(
+          api.address(),
+          edge.client("alice", Role.OPERATOR),
+          servers -> assertThat(tryDeleteLink(servers)).isNull());
+
+      assertThat(audit.lines())
+          .singleElement()
+          .asString()
+          .contains("who=\"operator alice\" call=DeleteLink");
+    }
+  }
+
+  @Test
   void nonMemberNode_isRefusedWithTheReason() throws Exception {
     ApiException refused = callExpectingError(edge.node("n9", "127.0.0.1"));
     assertThat(refused.kind()).isEqualTo(ApiException.Kind.REFUSED);

@@ -54,6 +54,16 @@ enum ApiPermission {
     return BY_METHOD.getOrDefault(method.getFullMethodName(), OPERATE);
   }
 
+  /** Returns true if the call is reserved for operators, changes links or saves a snapshot. */
+  static boolean isAdministrative(MethodDescriptor<?, ?> method) {
+    ApiPermission required = requiredFor(method);
+    String name = method.getFullMethodName();
+    return required == OPERATE
+        || required == SAVE_SNAPSHOT
+        || name.equals(FeedGrpc.getPutLinkMethod().getFullMethodName())
+        || name.equals(FeedGrpc.getChangeLinksMethod().getFullMethodName());
+  }
+
   boolean isGrantedTo(Role role) {
     return switch (role) {
       case NODE, OPERATOR -> true;

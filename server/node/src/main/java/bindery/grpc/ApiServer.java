@@ -120,7 +120,8 @@ public final class ApiServer implements AutoCloseable {
     services.add(ProtoReflectionServiceV1.newInstance());
     RequestMessageGuard guard = new RequestMessageGuard(MESSAGE_BYTES_MAX);
     services.forEach(service -> builder.addService(guard.guard(service.bindService())));
-    builder.addStreamTracerFactory(guard).intercept(guard);
+    // Interceptors run in the reverse of this order.
+    builder.addStreamTracerFactory(guard).intercept(new AdminAudit()).intercept(guard);
     try {
       if (tls.isPresent()) {
         tls.get().configure(builder, connections, refusals);

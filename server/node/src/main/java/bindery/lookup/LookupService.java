@@ -2,8 +2,8 @@ package bindery.lookup;
 
 import bindery.base.DaemonThreads;
 import bindery.grpc.ApiCaller;
+import bindery.grpc.AuditFields;
 import bindery.grpc.BlockingResponseStream;
-import bindery.model.Ipv6Address;
 import bindery.tls.CertificatePrincipal;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
@@ -16,7 +16,6 @@ import bindery.v1.LookupGrpc;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Contexts;
-import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -27,8 +26,6 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.SynchronousQueue;
@@ -67,17 +64,9 @@ public final class LookupService
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
         ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-      SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-      String address = from instanceof InetSocketAddress inet ? format(inet) : String.valueOf(from);
+      String address = AuditFields.clientAddress(call);
       return Contexts.interceptCall(
           Context.current().withValue(CLIENT_ADDRESS, address), call, headers, next);
-    }
-
-    private static String format(InetSocketAddress from) {
-      byte[] octets = from.getAddress().getAddress();
-      return octets.length == Ipv6Address.SIZE
-          ? "[" + Ipv6Address.of(octets) + "]:" + from.getPort()
-          : from.getAddress().getHostAddress() + ":" + from.getPort();
     }
   }
 

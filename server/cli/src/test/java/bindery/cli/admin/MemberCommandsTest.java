@@ -60,6 +60,25 @@ final class MemberCommandsTest {
   }
 
   @Test
+  void removeAndReplace_onTerminal_askOnlyForARunningVoter() {
+    node.setStatus(
+        StatusResponse.newBuilder()
+            .addMembers(MemberStatus.newBuilder().setName("n2").setReachable(true))
+            .addMembers(MemberStatus.newBuilder().setName("n3"))
+            .build());
+    String server = "--server=" + node.address();
+
+    assertThat(
+            CommandRun.answering("n", "member", "replace", "n2", "n4", "10.0.0.4:5471", server)
+                .err())
+        .contains("n2 is running", "n3 is unreachable", "Permanently remove n2? [y/N]");
+    assertThat(CommandRun.answering("n", "member", "remove", "n2", server).exit()).isEqualTo(1);
+    assertThat(node.memberChanges).isEmpty();
+    assertThat(CommandRun.answering("n", "member", "remove", "n3", server).exit()).isZero();
+    assertThat(CommandRun.answering("y", "member", "remove", "n2", server).exit()).isZero();
+  }
+
+  @Test
   void moveLeader_withoutName_reportsNewLeader() {
     node.setStatus(StatusResponse.newBuilder().setLeader("n1").build());
     node.setStatusAfterChange(StatusResponse.newBuilder().setLeader("n3").build());

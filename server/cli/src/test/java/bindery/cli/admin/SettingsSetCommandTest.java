@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
 import bindery.v1.SetSettingsRequest;
+import bindery.v1.StatusResponse;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,25 @@ final class SettingsSetCommandTest {
                   .setRetainEndedSeconds(604_800)
                   .setRetainHistorySeconds(7_776_000)
                   .build());
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--retain-history=6m", "--retain-ended=6m"})
+  void set_shorterRetentionOnNodeThatCannotCount_stillAsks(String option) throws IOException {
+    try (StubApiNode node = StubApiNode.start()) {
+      node.setStatus(
+          StatusResponse.newBuilder()
+              .putSettings("retain-ended", "24h")
+              .putSettings("retain-history", "24h")
+              .build());
+
+      CommandRun run =
+          CommandRun.answering("\n", "settings", "set", option, "--server", node.address());
+
+      assertThat(run.err())
+          .contains("from 1 day to 6 minutes", "deletes all older history", "[y/N]");
+      assertThat(node.settings).isEmpty();
     }
   }
 
