@@ -99,7 +99,12 @@ final class OperateDocIT {
                 "exporter",
                 "export",
                 "kea",
-                "temporary");
+                "temporary",
+                "rehearsal");
+        if (block.target().equals("rehearsal")) {
+          block.assertOutput(run(program, block.commands()));
+          assertThat(directory.resolve("rehearsal")).doesNotExist();
+        }
         if (!block.target().equals("cluster")) {
           continue;
         }
