@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.feed.link.ChangeLinksHandler;
 import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiCaller;
+import bindery.grpc.ClientConnection;
 import bindery.grpc.Proposer;
 import bindery.grpc.StreamingService;
 import bindery.grpc.UnaryProposal;
@@ -16,6 +17,8 @@ import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
 import bindery.v1.ChangeLinksRequest;
 import bindery.v1.ChangeLinksResponse;
+import bindery.v1.CheckFeederRequest;
+import bindery.v1.CheckFeederResponse;
 import bindery.v1.CheckLinkUsageRequest;
 import bindery.v1.CheckLinkUsageResponse;
 import bindery.v1.DeleteLinkRequest;
@@ -45,6 +48,7 @@ import java.util.function.Supplier;
 public final class FeedService extends FeedGrpc.FeedImplBase implements StreamingService {
   private final LinkHandler links;
   private final ChangeLinksHandler changeLinksHandler;
+  private final CheckFeederHandler checks;
   private final Proposer proposer;
   private final FeedContext context;
   private final Set<FeedSession> sessions = ConcurrentHashMap.newKeySet();
@@ -53,11 +57,13 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
   FeedService(
       PriorityProposer proposer,
       LinkHandler links,
+      CheckFeederHandler checks,
       FeedLimits limits,
       FeedMetrics metrics,
       SessionRegistry registry,
       Supplier<StoreView> views) {
     this.links = links;
+    this.checks = checks;
     changeLinksHandler = new ChangeLinksHandler(proposer, links);
     this.proposer = proposer;
     context = FeedContext.of(proposer, limits, metrics, registry, views);
@@ -71,6 +77,10 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
         new FeedService(
             proposer,
             new LinkHandler(proposer, replica::barrier, replica.store()::view),
+            new CheckFeederHandler(
+                replica::barrier,
+                replica.store()::view,
+                new SessionLocator(sessions, () -> replica.status().members())),
             FeedLimits.DEFAULT,
             metrics,
             sessions,
@@ -98,7 +108,9 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
     FeedSession session =
         new FeedSession(
             context,
+            checks,
             ApiCaller.current(),
+            ClientConnection.current(),
             (ServerCallStreamObserver<FeedResponse>) responses,
             sessions::remove);
     sessions.add(session);
@@ -186,6 +198,12 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
   }
 
   @Override
+  public void checkFeeder(
+      CheckFeederRequest request, StreamObserver<CheckFeederResponse> response) {
+    checks.handle(request, ApiCaller.current(), ClientConnection.current(), response);
+  }
+
+  @Override
   public void listLinks(ListLinksRequest request, StreamObserver<ListLinksResponse> response) {
     links.list(response);
   }
@@ -202,5 +220,6 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
     closed = true;
     sessions.forEach(session -> session.close(stopping()));
     context.batcher().close();
+    checks.close();
   }
 }

@@ -4,6 +4,7 @@ import bindery.base.Plural;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.ApiServer;
+import bindery.grpc.ClientConnection;
 import bindery.grpc.GrpcErrors;
 import bindery.grpc.Proposer;
 import bindery.grpc.RequestMessageGuard;
@@ -64,39 +65,54 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final FeedMetrics metrics;
   private final SessionRegistry registry;
   private final Supplier<StoreView> views;
+  private final CheckFeederHandler checks;
   private final ApiCaller caller;
+  private final ClientConnection client;
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
   // Operators often cannot fix the relay, so the same warning comes with every renewal.
   private final LineLimit warningLogLimit =
       new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
 
-  @GuardedBy("this") private State state = State.NEW;
+  @GuardedBy("this")
+  private State state = State.NEW;
 
-  @GuardedBy("this") private @Nullable SessionQueue queue;
+  @GuardedBy("this")
+  private @Nullable SessionQueue queue;
 
-  @GuardedBy("this") private @Nullable SessionActivity activity;
+  @GuardedBy("this")
+  private @Nullable SessionActivity activity;
 
-  @GuardedBy("this") private @Nullable UnchangedFilter unchangedFilter;
+  @GuardedBy("this")
+  private @Nullable UnchangedFilter unchangedFilter;
 
-  @GuardedBy("this") private long nextSequence;
+  @GuardedBy("this")
+  private long nextSequence;
 
-  @GuardedBy("this") private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
+  @GuardedBy("this")
+  private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
 
-  @GuardedBy("this") private final Deque<PendingBatch> pending = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingBatch> pending = new ArrayDeque<>();
 
-  @GuardedBy("this") private long pendingBytes;
+  @GuardedBy("this")
+  private long pendingBytes;
 
-  @GuardedBy("this") private boolean isMessageRequested; // a message was requested and has not arrived
+  @GuardedBy("this")
+  private boolean isMessageRequested; // a message was requested and has not arrived
 
-  @GuardedBy("this") private boolean isWaitingForBudget;
+  @GuardedBy("this")
+  private boolean isWaitingForBudget;
 
-  @GuardedBy("this") private boolean halfClosed;
+  @GuardedBy("this")
+  private boolean halfClosed;
 
   /** Creates the handler of a new stream, which calls {@code onClose} exactly once. */
   FeedSession(
       FeedContext context,
+      CheckFeederHandler checks,
       ApiCaller caller,
+      ClientConnection client,
       ServerCallStreamObserver<FeedResponse> feeder,
       Consumer<FeedSession> onClose) {
     proposer = context.proposer();
@@ -106,7 +122,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     metrics = context.metrics();
     registry = context.registry();
     views = context.views();
+    this.checks = checks;
     this.caller = caller;
+    this.client = client;
     this.feeder = feeder;
     this.onClose = onClose;
   }
@@ -134,6 +152,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     }
     if (budget.tryAdmit(priorityTracker.priority(), this::onBudgetAvailable)) {
       isMessageRequested = true;
+      if (activity != null) {
+        activity.onMessageRequested(System.nanoTime());
+      }
       feeder.request(1);
     } else {
       isWaitingForBudget = true;
@@ -152,6 +173,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     State current;
     synchronized (this) {
       isMessageRequested = false;
+      if (activity != null) {
+        activity.onMessageReceived();
+      }
       current = state;
     }
     switch (current) {
@@ -169,6 +193,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       case OPEN -> {
         if (request.hasBatch()) {
           onBatch(request.getBatch());
+        } else if (request.hasPing()) {
+          requestNext();
         } else {
           closeAsInvalid(
               "received " + request.getKindCase() + " in an open session (expected BATCH)");
@@ -208,6 +234,28 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       }
       state = State.OPENING;
     }
+    if (open.getInstance() == 0) {
+      proposeSession(open, Opened.newBuilder());
+    } else {
+      var unused =
+          checks
+              .checkBefore(open)
+              .whenComplete(
+                  (previous, error) -> {
+                    Status status =
+                        error != null
+                            ? GrpcErrors.of(error)
+                            : CheckFeederHandler.admit(open, previous);
+                    if (!status.isOk()) {
+                      close(status);
+                    } else if (!feeder.isCancelled()) {
+                      proposeSession(open, Opened.newBuilder().setPrevious(previous));
+                    }
+                  });
+    }
+  }
+
+  private void proposeSession(Open open, Opened.Builder opened) {
     var unused =
         proposer
             .propose(
@@ -220,10 +268,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                             .setEpoch(open.getEpoch())
                             .setLongRunning(open.getMode() == Open.Mode.LONG_RUNNING))
                     .build())
-            .whenComplete((result, error) -> onOpened(open, result, error));
+            .whenComplete((result, error) -> onOpened(open, opened, result, error));
   }
 
-  private void onOpened(Open open, @Nullable Result result, @Nullable Throwable error) {
+  private void onOpened(
+      Open open, Opened.Builder opened, @Nullable Result result, @Nullable Throwable error) {
     if (error != null) {
       close(GrpcErrors.of(error));
     } else if (result == null || !result.hasOpen()) {
@@ -257,11 +306,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                 result.getOpen().getSession(),
                 result.getOpen().getSyncOpen(),
                 System.nanoTime());
-        registry.add(open, activity, this::close);
+        registry.add(open, activity, client, this::close);
         feeder.onNext(
             FeedResponse.newBuilder()
                 .setOpened(
-                    Opened.newBuilder()
+                    opened
                         .setSession(result.getOpen().getSession())
                         .setLastSequence(result.getOpen().getLastSequence())
                         .setIncarnation(result.getOpen().getIncarnation())
@@ -271,14 +320,15 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         completeIfDone();
       }
       LOG.info(
-          "event=feed-opened source={} feeder={} epoch={} session={} last_sequence={} a"
+          "event=feed-opened source={} feeder={} epoch={} session={} last_sequence={} address={} a"
               + " feeder opened a session; last_sequence is its last update that the cluster has"
               + " committed",
           open.getSource(),
           open.getFeeder(),
           open.getEpoch(),
           result.getOpen().getSession(),
-          result.getOpen().getLastSequence());
+          result.getOpen().getLastSequence(),
+          client.address());
       requestNext();
     }
   }
@@ -416,7 +466,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     }
   }
 
-  @GuardedBy("this") private void completeIfDone() {
+  @GuardedBy("this")
+  private void completeIfDone() {
     if (halfClosed && state == State.OPEN && pending.isEmpty()) {
       close(Status.OK);
     }

@@ -1,6 +1,8 @@
 package bindery.feed;
 
+import bindery.grpc.ClientConnection;
 import bindery.v1.Batch;
+import bindery.v1.FeederConnection;
 import bindery.v1.Item;
 import bindery.v1.Open;
 import bindery.v1.SyncProgress;
@@ -13,8 +15,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Records when one feeder session ended, its lag, and how far its resync has come. Times are by
- * {@link System#nanoTime}. Thread-safe.
+ * Records when one feeder session was last active, its lag, and how far its resync has come. Times
+ * are by {@link System#nanoTime}. Thread-safe.
  */
 final class SessionActivity {
   private static final int WHOLE_PERMILLE = 1_000;
@@ -37,35 +39,53 @@ final class SessionActivity {
   private final Open open;
   private final long session;
 
-  @GuardedBy("this") private OptionalLong endNanos = OptionalLong.empty();
+  @GuardedBy("this")
+  private OptionalLong endNanos = OptionalLong.empty();
 
-  @GuardedBy("this") private boolean hasSentHeartbeat;
+  @GuardedBy("this")
+  private boolean hasSentHeartbeat;
 
-  @GuardedBy("this") private boolean isSyncOpen;
+  // Empty while the node reads nothing, because flow control then also holds back the pings.
+  @GuardedBy("this")
+  private OptionalLong awaitingSinceNanos = OptionalLong.empty();
 
-  @GuardedBy("this") private boolean isSyncResumed;
+  @GuardedBy("this")
+  private boolean isSyncOpen;
 
-  @GuardedBy("this") private long syncStartNanos;
+  @GuardedBy("this")
+  private boolean isSyncResumed;
 
-  @GuardedBy("this") private long receivedLeases;
+  @GuardedBy("this")
+  private long syncStartNanos;
 
-  @GuardedBy("this") private long leasesBeforeSync;
+  @GuardedBy("this")
+  private long receivedLeases;
+
+  @GuardedBy("this")
+  private long leasesBeforeSync;
 
   // Only acknowledged leases are shown, because the feeder sends the others again after a failover.
-  @GuardedBy("this") private long acknowledgedLeases;
+  @GuardedBy("this")
+  private long acknowledgedLeases;
 
   // Oldest first.
-  @GuardedBy("this") private final Deque<Received> unacknowledged = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Received> unacknowledged = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean reportsLag;
+  @GuardedBy("this")
+  private boolean reportsLag;
 
-  @GuardedBy("this") private long acknowledgedLagMillis;
+  @GuardedBy("this")
+  private long acknowledgedLagMillis;
 
-  @GuardedBy("this") private long acknowledgedNanos;
+  @GuardedBy("this")
+  private long acknowledgedNanos;
 
-  @GuardedBy("this") private int startPermille = UNKNOWN;
+  @GuardedBy("this")
+  private int startPermille = UNKNOWN;
 
-  @GuardedBy("this") private int permille = UNKNOWN;
+  @GuardedBy("this")
+  private int permille = UNKNOWN;
 
   SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
     this.open = open;
@@ -98,7 +118,8 @@ final class SessionActivity {
     }
   }
 
-  @GuardedBy("this") private void beginSync(long nowNanos) {
+  @GuardedBy("this")
+  private void beginSync(long nowNanos) {
     isSyncOpen = true;
     isSyncResumed = false;
     syncStartNanos = nowNanos;
@@ -115,7 +136,8 @@ final class SessionActivity {
     acknowledgedNanos = nowNanos;
   }
 
-  @GuardedBy("this") private OptionalLong lagMillis(long nowNanos) {
+  @GuardedBy("this")
+  private OptionalLong lagMillis(long nowNanos) {
     if (!reportsLag || endNanos.isPresent()) {
       return OptionalLong.empty();
     }
@@ -124,6 +146,33 @@ final class SessionActivity {
     }
     boolean isRecent = nowNanos - acknowledgedNanos < LAG_LIFETIME.toNanos();
     return OptionalLong.of(isRecent ? acknowledgedLagMillis : 0);
+  }
+
+  synchronized void onMessageRequested(long nowNanos) {
+    awaitingSinceNanos = OptionalLong.of(nowNanos);
+  }
+
+  synchronized void onMessageReceived() {
+    awaitingSinceNanos = OptionalLong.empty();
+  }
+
+  synchronized boolean hasEnded() {
+    return endNanos.isPresent();
+  }
+
+  synchronized FeederConnection describe(ClientConnection client, long nowNanos) {
+    boolean expectsPings = open.getInstance() != 0 && !hasEnded();
+    long silentNanos = expectsPings ? nowNanos - awaitingSinceNanos.orElse(nowNanos) : 0;
+    return FeederConnection.newBuilder()
+        .setSource(open.getSource())
+        .setFeeder(open.getFeeder())
+        .setAddress(client.address())
+        .setCertificateEndSeconds(client.certificateEndSeconds())
+        .setSession(session)
+        .setLongRunning(isLongRunning())
+        .setInstance(open.getInstance())
+        .setSilentMillis(TimeUnit.NANOSECONDS.toMillis(Math.max(0, silentNanos)))
+        .build();
   }
 
   synchronized void end(long lastContactNanos) {
@@ -151,7 +200,8 @@ final class SessionActivity {
         lagMillis(nowNanos));
   }
 
-  @GuardedBy("this") private SyncProgress progress(long nowNanos) {
+  @GuardedBy("this")
+  private SyncProgress progress(long nowNanos) {
     long leases = Math.max(0, acknowledgedLeases - leasesBeforeSync);
     // The first batches arrive at once, so a shorter time would exaggerate the rate.
     long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));

@@ -1,27 +1,102 @@
 package bindery.feed;
 
+import bindery.grpc.ClientConnection;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Source;
+import bindery.peer.v1.NodeReport;
+import bindery.v1.FeederConnection;
 import bindery.v1.Open;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Holds the latest session of each feeder on this node, for monitoring. Thread-safe. */
+/**
+ * Holds the latest session of each feeder on this node, and the feeders that wait for their name.
+ * Thread-safe.
+ */
 public final class SessionRegistry {
+  private static final Duration WAITER_LIFETIME = Duration.ofSeconds(5);
+  private static final int WAITERS_MAX = 1_024;
+
   private record Key(String source, String feeder) {}
 
-  private record Registration(SessionActivity activity, Consumer<Status> closer) {}
+  private record Registration(
+      SessionActivity activity, ClientConnection client, Consumer<Status> closer) {
+    FeederConnection describe() {
+      return activity.describe(client, System.nanoTime());
+    }
+  }
+
+  private record Waiter(FeederConnection connection, long seenNanos) {}
 
   private final Map<Key, Registration> sessions = new ConcurrentHashMap<>();
 
-  void add(Open open, SessionActivity activity, Consumer<Status> closer) {
+  // The sessions that poll has removed.
+  private final Map<Key, FeederConnection> closed = new ConcurrentHashMap<>();
+  private final Map<Long, Waiter> waitersByInstance = new ConcurrentHashMap<>();
+
+  void add(Open open, SessionActivity activity, ClientConnection client, Consumer<Status> closer) {
+    waitersByInstance.remove(open.getInstance());
     sessions.merge(
         new Key(open.getSource(), open.getFeeder()),
-        new Registration(activity, closer),
+        new Registration(activity, client, closer),
         (first, second) ->
             first.activity().session() > second.activity().session() ? first : second);
+  }
+
+  /** Lists a waiting feeder for a few seconds. Beyond {@value #WAITERS_MAX}, it is not listed. */
+  void addWaiter(FeederConnection waiter) {
+    if (waitersByInstance.size() < WAITERS_MAX) {
+      waitersByInstance.put(waiter.getInstance(), new Waiter(waiter, System.nanoTime()));
+    }
+  }
+
+  /** Returns the open sessions, which may be fenced, and the waiting feeders. */
+  public List<FeederConnection> connections() {
+    long now = System.nanoTime();
+    waitersByInstance
+        .values()
+        .removeIf(waiter -> now - waiter.seenNanos() > WAITER_LIFETIME.toNanos());
+    return Stream.concat(
+            sessions.values().stream()
+                .filter(each -> !each.activity().hasEnded())
+                .map(Registration::describe),
+            waitersByInstance.values().stream().map(Waiter::connection))
+        .toList();
+  }
+
+  /** Returns the closed sessions that are still their feeders' latest, and forgets the others. */
+  public List<FeederConnection> closedConnections(List<Source> sources) {
+    Set<Long> latest =
+        sources.stream()
+            .flatMap(source -> source.getFeedersList().stream())
+            .map(Feeder::getSession)
+            .collect(Collectors.toSet());
+    closed.values().removeIf(connection -> !latest.contains(connection.getSession()));
+    return List.copyOf(closed.values());
+  }
+
+  /** Returns this node's sessions of one feeder, in the form in which other nodes report theirs. */
+  NodeReport report(String source, String feeder) {
+    Key key = new Key(source, feeder);
+    NodeReport.Builder report = NodeReport.newBuilder();
+    Registration latest = sessions.get(key);
+    if (latest == null) {
+      Optional.ofNullable(closed.get(key)).ifPresent(report::addClosedConnections);
+    } else if (latest.activity().hasEnded()) {
+      report.addClosedConnections(latest.describe());
+    } else {
+      report.addConnections(latest.describe());
+    }
+    return report.build();
   }
 
   /** Returns the open sessions, and those that have ended since the previous call. */
@@ -32,6 +107,7 @@ public final class SessionRegistry {
           SessionSnapshot snapshot = registration.activity().snapshot(nowNanos);
           snapshots.add(snapshot);
           if (snapshot.endNanos().isPresent()) {
+            closed.put(key, registration.describe());
             sessions.remove(key, registration);
           }
         });

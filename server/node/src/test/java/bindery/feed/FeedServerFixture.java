@@ -36,7 +36,14 @@ final class FeedServerFixture implements AutoCloseable {
             proposer,
             () -> CompletableFuture.failedFuture(new IllegalStateException("no barrier here")),
             noStore);
-    feed = new FeedService(proposer, links, limits, new FeedMetrics(metrics), sessions, noStore);
+    CheckFeederHandler checks =
+        new CheckFeederHandler(
+            () -> CompletableFuture.completedFuture(0),
+            noStore,
+            new SessionLocator(sessions, List::of));
+    feed =
+        new FeedService(
+            proposer, links, checks, limits, new FeedMetrics(metrics), sessions, noStore);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
