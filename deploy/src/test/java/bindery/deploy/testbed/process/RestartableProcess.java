@@ -3,21 +3,28 @@ package bindery.deploy.testbed.process;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a long-lived child process that a test can stop, kill and restart. */
 public final class RestartableProcess implements AutoCloseable {
-  private static final long EXIT_TIMEOUT_SECONDS = 30;
+  private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration KILL_TIMEOUT = Duration.ofMinutes(1);
+  private static final Duration CONDITION_TIMEOUT = Duration.ofMinutes(3);
+  private static final String JAVA_OPTIONS = "BINDERY_JAVA_OPTS";
   private static final int TAIL_LINES = 25;
   private static final List<String> NOISE =
       List.of(
@@ -28,10 +35,10 @@ public final class RestartableProcess implements AutoCloseable {
           "HA_COMMUNICATION_INTERRUPTED");
 
   private final String name;
-  private final List<String> command;
   private final Map<String, String> environment;
   private final Path log;
-  private @Nullable Process process;
+  private List<String> command;
+  private volatile @Nullable Process process;
   private int startCount;
 
   /**
@@ -42,10 +49,8 @@ public final class RestartableProcess implements AutoCloseable {
   public RestartableProcess(
       String name, List<String> command, Map<String, String> environment, Path log) {
     this.name = name;
-    // If the tests run under nohup, the process would otherwise ignore a reload.
-    this.command =
-        Stream.concat(Stream.of("env", "--default-signal=HUP"), command.stream()).toList();
-    this.environment = Map.copyOf(environment);
+    this.command = List.copyOf(command);
+    this.environment = new HashMap<>(environment);
     this.log = log;
   }
 
@@ -53,23 +58,63 @@ public final class RestartableProcess implements AutoCloseable {
     return name;
   }
 
+  /** Replaces the command, from the next start. */
+  public void setCommand(List<String> command) {
+    this.command = List.copyOf(command);
+  }
+
+  /** Puts a command such as {@code nsenter} before the current command, from the next start. */
+  public void wrap(List<String> wrapper) {
+    command = Stream.concat(wrapper.stream(), command.stream()).toList();
+  }
+
+  /** Sets environment variables, from the next start. The others keep their values. */
+  public void setEnvironment(Map<String, String> variables) {
+    environment.putAll(variables);
+  }
+
+  /** Returns the environment that adds JVM options to those that the build sets for all tests. */
+  public static Map<String, String> javaOptions(String options) {
+    return Map.of(JAVA_OPTIONS, System.getenv().getOrDefault(JAVA_OPTIONS, "") + " " + options);
+  }
+
   /** Starts the process unless it is running. */
   public void start() {
-    if (isAlive()) {
-      return;
+    if (!isAlive()) {
+      launch(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()));
     }
+  }
+
+  /** Starts the process, which must not be running, and returns a pipe to its standard input. */
+  public OutputStream startWithInput() {
+    launch(ProcessBuilder.Redirect.PIPE);
+    return started().getOutputStream();
+  }
+
+  private void launch(ProcessBuilder.Redirect input) {
+    // If the tests run under nohup, the process would otherwise ignore a reload.
+    ProcessBuilder builder =
+        new ProcessBuilder("env", "--default-signal=HUP")
+            .redirectInput(input)
+            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            .redirectErrorStream(true);
+    builder.command().addAll(command);
+    builder.environment().putAll(environment);
     try {
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .redirectInput(Path.of("/dev/null").toFile())
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-              .redirectErrorStream(true);
-      builder.environment().putAll(environment);
+      Files.createDirectories(log.toAbsolutePath().getParent());
       process = builder.start();
       startCount++;
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
     }
+  }
+
+  private Process started() {
+    return Objects.requireNonNull(process, name + " was never started");
+  }
+
+  public long pid() {
+    return started().pid();
   }
 
   public boolean isAlive() {
@@ -95,44 +140,61 @@ public final class RestartableProcess implements AutoCloseable {
   /** Sends a signal, such as STOP, to the running process. */
   public void signal(String signal) {
     requireAlive();
-    long pid = Objects.requireNonNull(process).pid();
-    SystemCommands.run(List.of("sh", "-c", "kill -" + signal + " " + pid));
+    SystemCommands.run(List.of("sh", "-c", "kill -" + signal + " " + pid()));
   }
 
   /** Kills the process with SIGKILL. */
   public void kill() {
     if (process != null) {
       process.destroyForcibly();
-      awaitExit(process);
+      if (!exitsWithin(KILL_TIMEOUT) && !Thread.currentThread().isInterrupted()) {
+        throw new IllegalStateException(name + " did not exit after SIGKILL");
+      }
     }
   }
 
   /** Stops the process with SIGTERM and returns its exit code. */
   public int stop() {
+    return stop(EXIT_TIMEOUT);
+  }
+
+  /** Like {@link #stop()}, with the time that the process may take. */
+  public int stop(Duration timeout) {
     if (process == null) {
       return 0;
     }
-    process.destroy();
-    if (!awaitExit(process)) {
-      kill();
-      throw new IllegalStateException(name + " did not exit after SIGTERM" + logTail());
-    }
-    return process.exitValue();
+    terminate();
+    return awaitExit(timeout);
   }
 
-  private static boolean awaitExit(Process process) {
+  /** Sends SIGTERM without waiting. */
+  public void terminate() {
+    started().destroy();
+  }
+
+  /** Returns the exit code. Kills the process and fails if it still runs after the timeout. */
+  public int awaitExit(Duration timeout) {
+    if (!exitsWithin(timeout)) {
+      kill();
+      throw new IllegalStateException(name + " did not exit within " + timeout + logTail());
+    }
+    return started().exitValue();
+  }
+
+  /** Waits for the process to exit, and returns whether it did. */
+  public boolean exitsWithin(Duration timeout) {
     try {
-      return process.waitFor(EXIT_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+      return started().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
     }
   }
 
-  /** Returns the whole log. */
+  /** Returns the whole log. Bytes that are not valid UTF-8 are replaced. */
   public String log() {
     try {
-      return Files.exists(log) ? Files.readString(log, StandardCharsets.ISO_8859_1) : "";
+      return Files.exists(log) ? new String(Files.readAllBytes(log), StandardCharsets.UTF_8) : "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -156,9 +218,19 @@ public final class RestartableProcess implements AutoCloseable {
 
   /** Waits until the log contains a text, and fails if the process exits before that. */
   public void awaitLog(String text) {
-    await(text)
-        .atMost(Duration.ofMinutes(3))
-        .failFast(this::requireAlive)
-        .until(() -> log().contains(text));
+    awaitCondition(text, () -> log().contains(text));
+  }
+
+  /** Waits for a condition. Fails with the end of the log on a timeout, or if the process exits. */
+  public void awaitCondition(String description, Callable<Boolean> condition) {
+    try {
+      await()
+          .atMost(CONDITION_TIMEOUT)
+          .pollDelay(Duration.ZERO)
+          .failFast(this::requireAlive)
+          .until(condition);
+    } catch (ConditionTimeoutException e) {
+      throw new AssertionError("timed out: " + description + logTail(), e);
+    }
   }
 }
