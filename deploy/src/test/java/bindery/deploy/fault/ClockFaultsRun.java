@@ -110,10 +110,10 @@ final class ClockFaultsRun {
   }
 
   private void restartNodes(int nodeClock, Server kea, int serverClock) throws IOException {
-    cluster.all().forEach(NodeProcess::kill);
+    cluster.all().forEach(SupervisedNode::kill);
     setNodeClocks(nodeClock);
     kea.setClock(serverClock);
-    cluster.all().forEach(NodeProcess::start);
+    cluster.all().forEach(SupervisedNode::start);
     kea.grant(HOUR / 2);
     awaitCompleteAnswers(Duration.ZERO);
   }
@@ -129,7 +129,7 @@ final class ClockFaultsRun {
     leasesAnswered = testbed.leases();
   }
 
-  private boolean hasAllLeases(NodeProcess node) {
+  private boolean hasAllLeases(SupervisedNode node) {
     CommandResult answer = testbed.queryLink(node.host());
     if (answer.exitCode() != 0 && answer.exitCode() != 4) {
       assertThat(answer.err()).as("the reason for a failed query").doesNotContain("expired");

@@ -6,6 +6,7 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.deploy.judge.BackupCheck;
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.network.SimulatedNetwork;
 import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.deploy.testbed.process.LoopDisk;
@@ -33,16 +34,21 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs three packaged nodes on separate simulated hosts for fault injection. A supervisor thread
- * restarts nodes that exit on their own. Thread-safe.
+ * Runs packaged nodes on separate simulated hosts for fault injection. A supervisor thread restarts
+ * nodes that exit on their own. Thread-safe.
+ *
+ * <p>The system property {@code fault.nodes} sets the number of nodes, and {@code fault.rtt} the
+ * round-trip time between them in milliseconds. Only {@link FaultRun} supports more than three
+ * nodes.
  */
 final class FaultCluster implements AutoCloseable {
-  static final int HOSTS = 3;
+  static final int HOSTS = Integer.getInteger("fault.nodes", 3);
 
-  static final int API_PORT = 5470;
-  static final int RAFT_PORT = 5471;
-  static final int QUERY_PORT = 547;
+  static final int API_PORT = Ports.STANDARD.api();
+  static final int RAFT_PORT = Ports.STANDARD.raft();
+  static final int QUERY_PORT = Ports.STANDARD.leasequery();
 
+  private static final Duration ROUND_TRIP = Duration.ofMillis(Long.getLong("fault.rtt", 0));
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration CHANGE_TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HASH_TIMEOUT = Duration.ofMinutes(1);
@@ -54,7 +60,7 @@ final class FaultCluster implements AutoCloseable {
   private final Path directory;
   private final FaultRunReport report;
   private final SimulatedNetwork network;
-  private final Map<Integer, NodeProcess> nodes = new HashMap<>();
+  private final Map<Integer, SupervisedNode> nodes = new HashMap<>();
   private final Map<Integer, LoopDisk> disks = new HashMap<>();
   private int nameCounter;
   private volatile boolean isClosed;
@@ -66,6 +72,10 @@ final class FaultCluster implements AutoCloseable {
     this.directory = directory;
     this.report = report;
     network = SimulatedNetwork.of(HOSTS);
+    if (!ROUND_TRIP.isZero()) {
+      Duration measured = network.delay(ROUND_TRIP, directory.resolve("delay.log"));
+      report.log("round-trip time between the nodes: " + measured.toMillis() + " ms");
+    }
     for (int host = 1; host <= HOSTS; host++) {
       Path home = directory.resolve("h" + host);
       Files.createDirectories(home);
@@ -78,7 +88,7 @@ final class FaultCluster implements AutoCloseable {
   static FaultCluster start(PackagedProgram program, Path directory, FaultRunReport report)
       throws IOException, InterruptedException {
     FaultCluster cluster = new FaultCluster(program, directory, report);
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       node.configure(cluster.all(), false);
       node.start();
     }
@@ -88,28 +98,28 @@ final class FaultCluster implements AutoCloseable {
     return cluster;
   }
 
-  private NodeProcess newNode(int host) {
+  private SupervisedNode newNode(int host) {
     String name = "n" + ++nameCounter;
     LoopDisk disk = Objects.requireNonNull(disks.get(host));
-    return new NodeProcess(program, directory.resolve(name), host, name, disk);
+    return new SupervisedNode(program, directory.resolve(name), host, name, disk);
   }
 
   SimulatedNetwork network() {
     return network;
   }
 
-  synchronized NodeProcess node(int host) {
+  synchronized SupervisedNode node(int host) {
     return Objects.requireNonNull(nodes.get(host));
   }
 
-  synchronized List<NodeProcess> all() {
+  synchronized List<SupervisedNode> all() {
     return List.copyOf(nodes.values());
   }
 
   private void supervise() {
     try {
       while (!isClosed) {
-        for (NodeProcess node : all()) {
+        for (SupervisedNode node : all()) {
           if (node.hasExitedUnexpectedly()) {
             node.recordUnexpectedExit();
             report.increment("ended_by_itself");
@@ -195,7 +205,7 @@ final class FaultCluster implements AutoCloseable {
       if (problem.isEmpty()) {
         return Optional.empty();
       }
-      for (NodeProcess node : all()) {
+      for (SupervisedNode node : all()) {
         // Its files were damaged, or it reports that a full disk lost its term and vote.
         boolean isLost = !node.damage().isEmpty() || node.lastError().contains("member replace");
         if (isLost
@@ -286,13 +296,13 @@ final class FaultCluster implements AutoCloseable {
    * @return the error; empty on success
    */
   Optional<String> replace(int host) throws IOException, InterruptedException {
-    NodeProcess replaced = node(host);
+    SupervisedNode replaced = node(host);
     replaced.kill();
     SystemCommands.run("rm -rf " + replaced.dataDirectory());
-    NodeProcess joiningNode;
+    SupervisedNode joiningNode;
     synchronized (this) {
       joiningNode = newNode(host);
-      List<NodeProcess> members = new ArrayList<>(all());
+      List<SupervisedNode> members = new ArrayList<>(all());
       members.remove(replaced);
       members.add(joiningNode);
       joiningNode.configure(members, true);
@@ -358,6 +368,6 @@ final class FaultCluster implements AutoCloseable {
   public void close() {
     isClosed = true;
     supervisor.interrupt();
-    all().forEach(NodeProcess::kill);
+    all().forEach(SupervisedNode::kill);
   }
 }

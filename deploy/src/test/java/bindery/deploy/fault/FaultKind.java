@@ -53,7 +53,7 @@ enum FaultKind {
 
     @Override
     void repair(FaultCluster cluster, int host) {
-      cluster.all().forEach(NodeProcess::start);
+      cluster.all().forEach(SupervisedNode::start);
     }
   },
   /** The process is stopped gracefully, and started again. */
@@ -116,7 +116,7 @@ enum FaultKind {
       cluster.network().reconnect(host);
     }
   },
-  /** Two hosts cannot reach each other, but both reach the third. */
+  /** Two hosts cannot reach each other, but both reach the others. */
   TRIANGLE(5) {
     @Override
     void inject(FaultCluster cluster, int host, Random random) {
@@ -279,14 +279,14 @@ enum FaultKind {
   /** Repairs the fault. Does nothing if it is no longer present. */
   void repair(FaultCluster cluster, int host) {}
 
-  private static void cutPower(Collection<NodeProcess> nodes) {
-    nodes.forEach(NodeProcess::expectExit); // a disk error may end it before the kill
-    LoopDisk.cutPower(nodes.stream().map(NodeProcess::disk).toList());
-    nodes.forEach(NodeProcess::kill);
+  private static void cutPower(Collection<SupervisedNode> nodes) {
+    nodes.forEach(SupervisedNode::expectExit); // a disk error may end it before the kill
+    LoopDisk.cutPower(nodes.stream().map(SupervisedNode::disk).toList());
+    nodes.forEach(SupervisedNode::kill);
     nodes.forEach(node -> node.disk().restorePower());
   }
 
-  private static void damage(NodeProcess node, Random random, boolean truncates) {
+  private static void damage(SupervisedNode node, Random random, boolean truncates) {
     try (Stream<Path> files = Files.walk(node.dataDirectory())) {
       List<Path> candidates =
           files

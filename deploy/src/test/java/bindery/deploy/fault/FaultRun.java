@@ -26,7 +26,8 @@ import java.util.stream.Collectors;
  * if a guarantee was violated.
  */
 final class FaultRun {
-  private static final int OVERLAPPING_MAX = 2;
+  // Enough to lose the quorum.
+  private static final int OVERLAPPING_MAX = FaultCluster.HOSTS / 2 + 1;
   private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
   private static final int HASH_ATTEMPTS = 4;
   private static final long POLL_MILLIS = 500;
@@ -120,7 +121,7 @@ final class FaultRun {
     awaitHealthy();
     inject(new Step(step.fault(), host, false, step.delay(), Duration.ZERO, step.seed()), host);
     repairDue(0);
-    NodeProcess node = cluster.node(host);
+    SupervisedNode node = cluster.node(host);
     if (step.fault() == FaultKind.LOST_DISK) {
       replace(host);
     } else {
@@ -156,7 +157,7 @@ final class FaultRun {
   }
 
   // Returns whether the node catches up. It may exit once, to repair its store.
-  private boolean recovers(NodeProcess node) throws InterruptedException {
+  private boolean recovers(SupervisedNode node) throws InterruptedException {
     long endNanos = System.nanoTime() + RECOVERY_TIMEOUT.toNanos();
     long committed = 0;
     while (System.nanoTime() - endNanos < 0) {
@@ -176,7 +177,7 @@ final class FaultRun {
     return false;
   }
 
-  private long committedElsewhere(NodeProcess node) throws InterruptedException {
+  private long committedElsewhere(SupervisedNode node) throws InterruptedException {
     long committed = 0;
     for (int host = 1; host <= FaultCluster.HOSTS; host++) {
       if (host != node.host()) {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.network.SimulatedNetwork;
 import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.deploy.testbed.process.RestartableProcess;
@@ -12,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -88,12 +89,16 @@ final class LeaseFileTestbed {
             file(source + ".csv"),
             "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
                 + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,pool_id\n");
-    List<String> command = new ArrayList<>(program.commandLine("feed", "kea-csv", "--follow"));
-    command.add(leaseFile.toString());
-    command.add("--source=" + source);
-    command.add("--position=" + file(source + ".position"));
-    cluster.all().forEach(node -> command.add(serverOption(node.host(), FaultCluster.API_PORT)));
-    var feeder = new RestartableProcess(source, command, environment, file(source + ".log"));
+    List<String> arguments =
+        List.of(
+            "kea-csv",
+            "--follow",
+            leaseFile.toString(),
+            "--source=" + source,
+            "--position=" + file(source + ".position"));
+    List<Node> servers = cluster.all().stream().map(SupervisedNode::node).toList();
+    RestartableProcess feeder = Feeders.create(program, directory, source, arguments, servers);
+    feeder.setEnvironment(environment);
     feeder.start();
     return feeder;
   }

@@ -190,7 +190,7 @@ final class PartialFailureRun {
 
   @SuppressWarnings("try") // the throttle works while it is open
   private void slowFollower() throws Exception {
-    NodeProcess node = cluster.node(follower);
+    SupervisedNode node = cluster.node(follower);
     report.expect("the follower stops", true, node.stop());
     node.setJavaOptions("-Xmx128m " + ApplyThrottle.javaOption(follower));
     node.start();

@@ -141,8 +141,8 @@ final class SelfHealingRun {
   }
 
   private void bootIn1970() {
-    cluster.all().forEach(NodeProcess::kill);
-    for (NodeProcess node : cluster.all()) {
+    cluster.all().forEach(SupervisedNode::kill);
+    for (SupervisedNode node : cluster.all()) {
       node.setClock(Duration.between(Instant.now(), Instant.EPOCH.plusSeconds(600)));
       node.start();
     }
@@ -155,7 +155,7 @@ final class SelfHealingRun {
   }
 
   private void damageStore() throws Exception {
-    NodeProcess damaged = cluster.node(1);
+    SupervisedNode damaged = cluster.node(1);
     assertThat(damaged.stop()).isTrue(); // flushes the store
     damaged.start();
     grant(10, ALL);
@@ -177,7 +177,7 @@ final class SelfHealingRun {
   }
 
   private void divergeStore() throws Exception {
-    NodeProcess diverged = cluster.node(2);
+    SupervisedNode diverged = cluster.node(2);
     assertThat(diverged.stop()).isTrue();
     deleteFirstBinding(diverged.dataDirectory().resolve("store"));
     diverged.start();
@@ -225,7 +225,7 @@ final class SelfHealingRun {
     }
   }
 
-  private void copyDirectory(NodeProcess node) {
+  private void copyDirectory(SupervisedNode node) {
     SystemCommands.run("cp -a " + node.dataDirectory() + " " + testbed.file("copy"));
   }
 

@@ -54,7 +54,7 @@ final class StoreDamageRun {
   private final PackagedProgram program;
   private final FaultCluster cluster;
   private final Path directory;
-  private final NodeProcess first;
+  private final SupervisedNode first;
 
   private StoreDamageRun(PackagedProgram program, FaultCluster cluster, Path directory) {
     this.program = program;
@@ -87,11 +87,11 @@ final class StoreDamageRun {
     System.out.println(fault + ": all nodes have the " + LEASES + " leases");
   }
 
-  private static String address(NodeProcess node, int port) {
+  private static String address(SupervisedNode node, int port) {
     return SimulatedNetwork.address(node.host()) + ":" + port;
   }
 
-  private CommandResult bindery(NodeProcess node, String... arguments) {
+  private CommandResult bindery(SupervisedNode node, String... arguments) {
     int port = arguments[0].equals("query") ? FaultCluster.QUERY_PORT : FaultCluster.API_PORT;
     return program.run(
         Stream.concat(Stream.of(arguments), Stream.of("--server", address(node, port)))
@@ -117,7 +117,7 @@ final class StoreDamageRun {
     assertSuccess(bindery(first, "link", "put", "a", LINK + "/64"));
     assertSuccess(bindery(first, "feed", "kea-csv", file.toString(), "--source=kea"));
     awaitAnswers();
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       // RocksDB rewrites a new table once. Damage that this compaction meets would stop the node.
       Path log = node.dataDirectory().resolve("store/rows-0000000001/LOG");
       await()
@@ -133,7 +133,7 @@ final class StoreDamageRun {
   }
 
   private void awaitAnswers() {
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       CommandResult answer =
           await()
               .atMost(TIMEOUT)
@@ -144,12 +144,12 @@ final class StoreDamageRun {
     }
   }
 
-  private void awaitLogged(NodeProcess node, String text) {
+  private void awaitLogged(SupervisedNode node, String text) {
     await()
         .atMost(TIMEOUT)
         .failFast(
             "two nodes are down",
-            () -> cluster.all().stream().filter(NodeProcess::isAlive).count() < 2)
+            () -> cluster.all().stream().filter(SupervisedNode::isAlive).count() < 2)
         .until(() -> node.hasLogged(text));
   }
 
@@ -161,7 +161,7 @@ final class StoreDamageRun {
     awaitAnswers();
   }
 
-  private static Path clientIndex(NodeProcess node) throws IOException {
+  private static Path clientIndex(SupervisedNode node) throws IOException {
     try (Stream<Path> files = Files.walk(node.dataDirectory().resolve("store"))) {
       for (Path table :
           files
@@ -177,7 +177,7 @@ final class StoreDamageRun {
     throw new AssertionError(node.name() + " has no table of the index by client");
   }
 
-  private static void flipBit(NodeProcess node) throws IOException {
+  private static void flipBit(SupervisedNode node) throws IOException {
     try (RandomAccessFile table = new RandomAccessFile(clientIndex(node).toFile(), "rw")) {
       int original = table.read();
       table.seek(0);
@@ -194,10 +194,10 @@ final class StoreDamageRun {
   }
 
   private void damageAllNodes() throws IOException {
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       flipBit(node);
     }
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       assertThat(bindery(node, "query", "client", CLIENT + "00").err())
           .contains("cannot read its store");
     }
@@ -205,8 +205,8 @@ final class StoreDamageRun {
     assertThat(bindery(first, "health").err()).contains("restore a snapshot");
     assertNoExit();
 
-    cluster.all().forEach(NodeProcess::kill);
-    for (NodeProcess node : cluster.all()) { // as version 0.3.0 leaves them
+    cluster.all().forEach(SupervisedNode::kill);
+    for (SupervisedNode node : cluster.all()) { // as version 0.3.0 leaves them
       Files.delete(node.dataDirectory().resolve("damaged-reason"));
       Files.createFile(node.dataDirectory().resolve("damaged"));
       node.start();
@@ -217,7 +217,7 @@ final class StoreDamageRun {
   private void damageAfterRestore() throws IOException {
     String snapshot = directory.resolve("snapshot").toString();
     assertSuccess(bindery(first, "snapshot", "save", snapshot));
-    for (NodeProcess node : cluster.all()) {
+    for (SupervisedNode node : cluster.all()) {
       node.kill();
       DurableFiles.delete(node.dataDirectory());
     }
@@ -232,7 +232,7 @@ final class StoreDamageRun {
             first.name()));
     first.configure(List.of(first), false);
     first.start();
-    for (NodeProcess node : List.of(cluster.node(2), cluster.node(3))) {
+    for (SupervisedNode node : List.of(cluster.node(2), cluster.node(3))) {
       node.configure(cluster.all(), true);
       node.start();
       await()

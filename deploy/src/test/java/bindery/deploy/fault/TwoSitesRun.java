@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.Callable;
 
 /**
@@ -46,7 +47,7 @@ final class TwoSitesRun {
   }
 
   private void checkLinearizable() throws Exception {
-    long before = partition("reads: linearizable");
+    long before = partition(Map.of("reads", "linearizable"));
     report.expect(
         "the smaller site, linearizable", REFUSED, SingleBindingProbe.queryVersion(SMALLER));
     checkMajorityProgress();
@@ -57,14 +58,14 @@ final class TwoSitesRun {
   }
 
   private void checkBounded() throws Exception {
-    long before = partition("reads: bounded", "max-staleness: " + STALENESS.toSeconds() + "s");
+    long before =
+        partition(Map.of("reads", "bounded", "max-staleness", STALENESS.toSeconds() + "s"));
     // Its last read barrier was just before the partition.
     report.expect("the smaller site, bounded", before, SingleBindingProbe.queryVersion(SMALLER));
     checkMajorityProgress();
-    report.expect(
+    await(
         "the node logs event=stale_read",
-        true,
-        cluster.node(SMALLER).hasLogged("event=stale_read"));
+        () -> cluster.node(SMALLER).hasLogged("event=stale_read"));
     await(
         "queries are refused after max-staleness",
         () -> SingleBindingProbe.queryVersion(SMALLER) == REFUSED);
@@ -72,31 +73,30 @@ final class TwoSitesRun {
   }
 
   private void checkUnlimited() throws Exception {
-    long before = partition("reads: bounded", "max-staleness: unlimited");
+    long before = partition(Map.of("reads", "bounded", "max-staleness", "unlimited"));
     checkMajorityProgress();
     await(
         "the last read barrier is older than the staleness bound",
         () -> cluster.status(SMALLER).orElseThrow().getBarrierAgeMillis() > STALENESS.toMillis());
     report.expect("the smaller site, unlimited", before, SingleBindingProbe.queryVersion(SMALLER));
-    report.expect(
+    await(
         "the node logs event=stale_read",
-        true,
-        cluster.node(SMALLER).hasLogged("event=stale_read"));
+        () -> cluster.node(SMALLER).hasLogged("event=stale_read"));
     heal();
   }
 
   // Returns the last version that both sites have.
-  private long partition(String... reads) throws Exception {
-    NodeProcess smaller = cluster.node(SMALLER);
+  private long partition(Map<String, String> reads) throws Exception {
+    SupervisedNode smaller = cluster.node(SMALLER);
     if (!smaller.stop()) {
       report.violation("the smaller site's node did not stop");
     }
-    smaller.configure(cluster.all(), false, reads);
+    reads.forEach((key, value) -> smaller.node().set("leasequery." + key, value));
     smaller.start();
     cluster.awaitHealthy().ifPresent(report::violation);
     binding.feedNextVersion(LARGER);
     await("the smaller site has the latest version", this::hasNewest);
-    report.log("partitioned, " + String.join(", ", reads));
+    report.log("partitioned, " + reads);
     cluster.network().isolate(SMALLER, true, true);
     return binding.version();
   }

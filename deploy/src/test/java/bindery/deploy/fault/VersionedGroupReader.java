@@ -123,7 +123,7 @@ final class VersionedGroupReader implements Runnable {
   }
 
   private boolean runQuery(int feeder, List<Integer> groups, byte[] query, String kind) {
-    NodeProcess node = cluster.node(host);
+    SupervisedNode node = cluster.node(host);
     boolean wasHealthy = node.isHealthy();
     int disturbances = node.disturbances();
     long[] minVersions = checker.minVersions(feeder);

@@ -1,24 +1,32 @@
 package bindery.deploy.testbed.network;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
- * Simulates hosts as network namespaces, and can partition or throttle the traffic between them.
- * This process's namespace routes between the hosts, so each direction can be cut separately. Cut
- * traffic is dropped silently, as by a failing switch.
+ * Simulates hosts as network namespaces, and can partition, delay or throttle the traffic between
+ * them. This process's namespace routes between the hosts, so each direction can be cut separately.
+ * Cut traffic is dropped silently, as by a failing switch.
  *
  * <p>Everything disappears when the process exits. Thread-safe.
  */
 public final class SimulatedNetwork {
   // The base priority of the routing rules; each cut direction has one.
   private static final int PRIORITY = 100;
+
+  // The table that routes packets to the delay. Its rules come after those that drop packets.
+  private static final int DELAY_TABLE = 1_000;
 
   private final int hosts;
   private final Set<List<Integer>> cuts = new HashSet<>();
@@ -65,6 +73,51 @@ public final class SimulatedNetwork {
     List<String> all = new ArrayList<>(List.of("nsenter", "--net=/run/netns/h" + host));
     all.addAll(command);
     return all;
+  }
+
+  /**
+   * Delays all packets between the hosts from now on. Traffic from and to this process is not
+   * delayed. Call this at most once.
+   *
+   * @return the measured round-trip time between hosts 1 and 2
+   */
+  public Duration delay(Duration roundTrip, Path log) throws IOException {
+    String oneWayMillis = String.valueOf(roundTrip.toMillis() / 2.0);
+    var forwarder =
+        new RestartableProcess(
+            "delay", List.of("python3", "bench/delay.py", "delay", oneWayMillis), Map.of(), log);
+    forwarder.start();
+    forwarder.awaitLog("ready");
+    SystemCommands.run("ip link set delay up txqueuelen 10000");
+    SystemCommands.run("ip route add default dev delay table " + DELAY_TABLE);
+    disableReversePathFilter("all");
+    disableReversePathFilter("delay");
+    for (int host = 1; host <= hosts; host++) {
+      disableReversePathFilter("r" + host);
+      SystemCommands.run(
+          "ip rule add iif r%d priority %d table %d".formatted(host, DELAY_TABLE, DELAY_TABLE));
+    }
+    Duration measured = measureRoundTrip();
+    assertThat(measured).as("the round-trip time").isGreaterThanOrEqualTo(roundTrip);
+    return measured;
+  }
+
+  private static void disableReversePathFilter(String device) throws IOException {
+    Files.writeString(Path.of("/proc/sys/net/ipv4/conf", device, "rp_filter"), "0\n");
+  }
+
+  // A connection to a closed port is refused after one round trip.
+  private static Duration measureRoundTrip() {
+    String script =
+        """
+        import socket, sys, timeit
+        connect = lambda: socket.socket().connect_ex((sys.argv[1], 9))
+        print(round(min(timeit.repeat(connect, number=1)) * 1e9))
+        """;
+    String nanos =
+        SystemCommands.output(
+            onHost(1, List.of("timeout", "60", "python3", "-c", script, address(2))));
+    return Duration.ofNanos(Long.parseLong(nanos.strip()));
   }
 
   /** Drops the packets from one host to another. */

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Runs a test's main class in new network, mount and PID namespaces, so that everything it creates
- * or starts disappears when it exits. Needs root.
+ * or starts disappears when it exits. Passes on the system properties {@code fault.*}. Needs root.
  */
 public final class NamespaceRunner {
   private static final List<String> UNSHARE =
@@ -65,10 +65,11 @@ public final class NamespaceRunner {
             "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"),
-            "-Dbindery.package=" + PackageInstaller.builtTar(),
-            StepReporter.class.getName(),
-            timeout.toString(),
-            program.getName()));
+            "-Dbindery.package=" + PackageInstaller.builtTar()));
+    System.getProperties().stringPropertyNames().stream()
+        .filter(name -> name.startsWith("fault."))
+        .forEach(name -> command.add("-D" + name + "=" + System.getProperty(name)));
+    command.addAll(List.of(StepReporter.class.getName(), timeout.toString(), program.getName()));
     command.addAll(List.of(arguments));
     String text = program.getSimpleName() + " " + String.join(" ", arguments);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);

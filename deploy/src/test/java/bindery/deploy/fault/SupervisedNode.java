@@ -1,114 +1,89 @@
 package bindery.deploy.fault;
 
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.network.SimulatedNetwork;
 import bindery.deploy.testbed.process.FakeTimeClock;
 import bindery.deploy.testbed.process.LoopDisk;
-import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.Map;
 
 /**
  * Controls one node's process on a simulated host, with its own disk and clock. It tracks whether
  * the node should be running, so that a supervisor can restart it. Thread-safe.
  */
-final class NodeProcess {
+final class SupervisedNode {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
-  private final PackagedProgram program;
+  private final Node node;
   private final Path home;
   private final int host;
-  private final String name;
   private final LoopDisk disk;
   private final StalledRequestors slowReaders;
-  private @Nullable Process process;
   private boolean shouldRun;
   private boolean isPaused;
   private boolean hasAnswered;
   private int disturbances;
   private int unexpectedExits;
   private String damage = "";
-  private String javaOptions = "";
 
   /**
    * Creates a node without starting it.
    *
    * @param home a new directory for its configuration and log
    */
-  NodeProcess(PackagedProgram program, Path home, int host, String name, LoopDisk disk) {
-    this.program = program;
+  SupervisedNode(PackagedProgram program, Path home, int host, String name, LoopDisk disk) {
     this.home = home;
     this.host = host;
-    this.name = name;
     this.disk = disk;
     this.slowReaders = new StalledRequestors(host);
+    node =
+        new Node(program, home, name, SimulatedNetwork.address(host), Ports.STANDARD)
+            .setWrapper(SimulatedNetwork.onHost(host, List.of()))
+            .set("cluster", "fault")
+            .set("data", disk.path().resolve(name))
+            .set("insecure", true)
+            .set("raft.snapshot-log-bytes", "4MiB")
+            .set("raft.snapshot-interval", "20s")
+            .set("raft.kept-entries", 200)
+            .set("http.listen", "127.0.0.1:" + Ports.STANDARD.http())
+            .set("store.cache", "64MiB")
+            .set("store.memtables", "16MiB")
+            .set("store.scrub-interval", "20s")
+            .set("leasequery.requestors", List.of(SimulatedNetwork.requestors()))
+            .set("leasequery.active", "any")
+            .set("leasequery.max-connections", 100)
+            .set("leasequery.max-connections-per-requestor", 100);
+    Map<String, String> environment = new HashMap<>();
+    FakeTimeClock.attach(environment, clock());
+    node.process().setEnvironment(environment);
   }
 
   /**
-   * Writes the configuration.
+   * Sets the members for the next start, and resets the clock.
    *
    * @param isJoining whether the node waits to be added to the cluster
-   * @param reads additional {@code leasequery} lines that set the read mode
    */
-  void configure(List<NodeProcess> members, boolean isJoining, String... reads) throws IOException {
+  void configure(List<SupervisedNode> members, boolean isJoining) throws IOException {
     Files.createDirectories(home);
-    Files.writeString(clock(), "+0s\n");
-    String names =
-        members.stream()
-            .map(
-                node ->
-                    node.name
-                        + ": \""
-                        + SimulatedNetwork.address(node.host)
-                        + ":"
-                        + FaultCluster.RAFT_PORT
-                        + "\"")
-            .collect(Collectors.joining(", "));
-    String queries = Stream.of(reads).map(line -> "  " + line + "\n").collect(Collectors.joining());
-    Files.writeString(
-        configFile(),
-        """
-        cluster: fault
-        node: %s
-        data: %s
-        join: %s
-        insecure: true
-        members: { %s }
-        raft: { snapshot-log-bytes: 4MiB, snapshot-interval: 20s, kept-entries: 200 }
-        api: { listen: "%s:%d" }
-        http: { listen: "127.0.0.1:5472" }
-        store: { cache: 64MiB, memtables: 16MiB, scrub-interval: 20s }
-        leasequery:
-          listen: "%s:%d"
-          requestors: [ "%s" ]
-          active: any
-          max-connections: 100
-          max-connections-per-requestor: 100
-        """
-                .formatted(
-                    name,
-                    dataDirectory(),
-                    isJoining,
-                    names,
-                    SimulatedNetwork.address(host),
-                    FaultCluster.API_PORT,
-                    SimulatedNetwork.address(host),
-                    FaultCluster.QUERY_PORT,
-                    SimulatedNetwork.requestors())
-            + queries);
+    setClock(Duration.ZERO);
+    node.set("join", isJoining).setMembers(members.stream().map(SupervisedNode::node).toList());
+  }
+
+  Node node() {
+    return node;
   }
 
   String name() {
-    return name;
+    return node.name();
   }
 
   int host() {
@@ -124,15 +99,7 @@ final class NodeProcess {
   }
 
   Path dataDirectory() {
-    return disk.path().resolve(name);
-  }
-
-  private Path configFile() {
-    return home.resolve("bindery.yaml");
-  }
-
-  private Path log() {
-    return home.resolve("log");
+    return node.dataDirectory();
   }
 
   private Path clock() {
@@ -141,7 +108,7 @@ final class NodeProcess {
 
   /** Sets additional JVM options, which apply from the next start. */
   synchronized void setJavaOptions(String options) {
-    javaOptions = options;
+    node.process().setEnvironment(RestartableProcess.javaOptions(options));
   }
 
   /** Starts the process unless it is running. */
@@ -153,28 +120,11 @@ final class NodeProcess {
     isPaused = false;
     hasAnswered = false;
     disturbances++;
-    try {
-      List<String> command =
-          new ArrayList<>(
-              SimulatedNetwork.onHost(
-                  host, program.commandLine("node", "--config", configFile().toString())));
-      ProcessBuilder builder =
-          new ProcessBuilder(command)
-              .redirectInput(Path.of("/dev/null").toFile())
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-              .redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
-      FakeTimeClock.attach(builder.environment(), clock());
-      if (!javaOptions.isEmpty()) {
-        builder.environment().merge("BINDERY_JAVA_OPTS", javaOptions, (a, b) -> a + " " + b);
-      }
-      process = builder.start();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    node.start();
   }
 
   synchronized boolean isAlive() {
-    return process != null && process.isAlive();
+    return node.process().isAlive();
   }
 
   /** Returns whether the node should be running but has exited. */
@@ -241,36 +191,21 @@ final class NodeProcess {
   synchronized void kill() {
     disturbances++;
     shouldRun = false;
-    if (process != null) {
-      process.destroyForcibly();
-      awaitExit(process);
-    }
+    node.close();
   }
 
   /** Stops the node gracefully, and returns whether it exited within a minute. */
   synchronized boolean stop() {
     disturbances++;
     shouldRun = false;
-    if (process == null) {
+    if (!isAlive()) {
       return true;
     }
-    process.destroy();
+    node.process().terminate();
     resume(); // a paused process handles no signal
-    boolean isInTime = awaitExit(process);
-    if (!isInTime) {
-      process.destroyForcibly();
-      awaitExit(process);
-    }
+    boolean isInTime = node.process().exitsWithin(STOP_TIMEOUT);
+    node.close();
     return isInTime;
-  }
-
-  private static boolean awaitExit(Process process) {
-    try {
-      return process.waitFor(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
   }
 
   /** Suspends the process, like a machine that swaps or is being migrated. */
@@ -288,8 +223,8 @@ final class NodeProcess {
 
   private void signal(String signalName) {
     disturbances++;
-    if (process != null && process.isAlive()) {
-      SystemCommands.run("kill -" + signalName + " " + process.pid());
+    if (isAlive()) {
+      node.process().signal(signalName);
     }
   }
 
@@ -302,18 +237,15 @@ final class NodeProcess {
     }
   }
 
-  boolean hasLogged(String text) throws IOException {
-    return Files.readString(log()).contains(text);
+  boolean hasLogged(String text) {
+    return node.log().contains(text);
   }
 
   /** Returns the last fatal error in the log; empty if there is none. */
   String lastError() {
-    try (Stream<String> lines = Files.lines(log())) {
-      return lines
-          .filter(line -> line.contains("event=fatal") || line.startsWith("Error: "))
-          .reduce("", (before, line) -> line);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return node.log()
+        .lines()
+        .filter(line -> line.contains("event=fatal") || line.startsWith("Error: "))
+        .reduce("", (before, line) -> line);
   }
 }
