@@ -14,6 +14,7 @@ import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.v1.FeederConnection;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;
@@ -111,13 +112,6 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     for (Source source : view.sources()) {
       status.addSources(sourceStatus(source, view.isSilent(source), activity, warnings));
-      if (source.getPartlyFed()) {
-        status.addWarnings(
-            "source "
-                + source.getName()
-                + " is only partly loaded, so queries that match nothing get QueryTerminated"
-                + " instead of an empty answer; fix the rejected leases, then run a full resync");
-      }
     }
     warnings.forEach(warning -> status.addWarnings(warning.text()));
     for (Job job : view.jobs()) {
@@ -155,9 +149,14 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
       status.setSkewMillis(source.getSkewMillis());
     }
     for (Feeder feeder : source.getFeedersList()) {
+      FeederConnection connection =
+          activity.connection(source, feeder).orElse(FeederConnection.getDefaultInstance());
       status.addFeeders(
           FeederStatus.newBuilder()
               .setName(feeder.getName())
+              .setAddress(connection.getAddress())
+              .setNode(connection.getNode())
+              .setLongRunning(connection.getLongRunning())
               .setEpoch(feeder.getEpoch())
               .setSession(feeder.getSession())
               .setLastSequence(feeder.getLastSequence())

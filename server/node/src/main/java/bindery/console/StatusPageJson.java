@@ -11,7 +11,9 @@ import bindery.raft.Replica;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCensus;
+import bindery.v1.FeederStatus;
 import bindery.v1.MemberStatus;
+import bindery.v1.Problem;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import bindery.v1.SyncProgress;
@@ -76,19 +78,12 @@ public final class StatusPageJson {
         .put("reason", access.denial().orElse(""))
         .put("needs_https", access.needsHttps());
     root.put("ready", nodeInfo.readiness().isReady());
-    ArrayNode checks = root.putArray("checks");
-    for (HealthCheck check : nodeInfo.readiness().checks()) {
-      checks
-          .addObject()
-          .put("name", check.type().label())
-          .put("verdict", label(check.verdict()))
-          .put("text", check.filtered(access::filter).text());
-    }
+    putChecks(root, access);
     root.put("cluster", status.getCluster()).put("revision", status.getRevision());
     root.put("cluster_state", label(status.getClusterStatus().getState()))
         .put("cluster_state_reason", status.getClusterStatus().getReason());
     putMembers(root, status);
-    putSources(root, status);
+    putSources(root, status, access);
     Optional<BindingCensus> counted = census.get();
     BindingCensus bindingCensus = counted.orElse(NOT_COUNTED);
     root.put("bindings_counted", counted.isPresent());
@@ -99,6 +94,30 @@ public final class StatusPageJson {
     putEvents(root, access);
     putPlots(root);
     return root.toString();
+  }
+
+  private void putChecks(ObjectNode root, AccessDecision access) {
+    ArrayNode checks = root.putArray("checks");
+    ArrayNode problems = root.putArray("problems");
+    for (HealthCheck unfiltered : nodeInfo.readiness().checks()) {
+      HealthCheck check = unfiltered.filtered(access::filter);
+      checks
+          .addObject()
+          .put("name", check.type().label())
+          .put("verdict", label(check.verdict()))
+          .put("text", check.text());
+      for (Problem problem : check.problems()) {
+        ObjectNode json =
+            problems
+                .addObject()
+                .put("name", problem.getName())
+                .put("verdict", label(check.verdict()))
+                .put("cause", problem.getCause())
+                .put("remedy", problem.getRemedy())
+                .put("can_cost_routes", problem.getCanCostRoutes());
+        problem.getSourcesList().forEach(json.putArray("sources")::add);
+      }
+    }
   }
 
   private void putEvents(ObjectNode root, AccessDecision access) {
@@ -167,7 +186,7 @@ public final class StatusPageJson {
     return member.getLearner() ? "learner" : "follower";
   }
 
-  private static void putSources(ObjectNode root, StatusResponse status) {
+  private static void putSources(ObjectNode root, StatusResponse status, AccessDecision access) {
     ArrayNode sources = root.putArray("sources");
     for (SourceStatus source : status.getSourcesList()) {
       long last = source.getLastItemMillis();
@@ -188,6 +207,14 @@ public final class StatusPageJson {
         putSync(json.putObject("sync"), source.getSync());
       }
       source.getWarningsList().forEach(json.putArray("warnings")::add);
+      ArrayNode feeders = json.putArray("feeders");
+      for (FeederStatus feeder : source.getFeedersList()) {
+        feeders
+            .addObject()
+            .put("name", feeder.getName())
+            .put("address", access.filter(feeder.getAddress()))
+            .put("node", feeder.getNode());
+      }
     }
   }
 

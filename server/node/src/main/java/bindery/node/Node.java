@@ -5,9 +5,11 @@ import bindery.admin.NodeInfo;
 import bindery.admin.health.FeederActivity;
 import bindery.admin.health.IdQueryTracker;
 import bindery.admin.health.NodeReporter;
+import bindery.admin.health.ProblemMonitor;
 import bindery.admin.health.ReadinessMonitor;
+import bindery.admin.health.RequestorDiagnostics;
+import bindery.admin.health.RequestorList;
 import bindery.admin.health.SourceDiagnostics;
-import bindery.admin.health.SourceWarningLogger;
 import bindery.admin.metrics.HealthMetrics;
 import bindery.admin.metrics.ReplicaMetrics;
 import bindery.admin.metrics.ScrubMetrics;
@@ -29,7 +31,11 @@ import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;
 import bindery.leasequery.PlannedStop;
+import bindery.leasequery.admission.AccessList;
+import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.stats.LastQueries;
 import bindery.leasequery.stats.LeasequeryStats;
+import bindery.logging.ProcessLog;
 import bindery.lookup.LeaseLookup;
 import bindery.lookup.LookupContext;
 import bindery.lookup.LookupService;
@@ -51,6 +57,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -174,7 +181,9 @@ public final class Node implements AutoCloseable {
     LeasequeryOptions options = ComponentOptions.leasequery(config, nodeTls);
     LeasequeryPorts ports = add(LeasequeryPorts.reserve(options));
     Replica replica = startReplica(nodeTls);
+    ProblemMonitor problems = startMonitoring(replica);
     LeasequeryServer leasequery = startLeasequery(ports, options, replica);
+    problems.monitor(watchRequestors(replica, leasequery));
     startApi(replica, leasequery, nodeTls);
     startKeaConnector(nodeTls);
     if (!state.compareAndSet(State.STARTING, State.SERVING)) {
@@ -205,11 +214,16 @@ public final class Node implements AutoCloseable {
         add(StoreScrubber.start(replica, config.get(NodeSettings.STORE_SCRUB_INTERVAL)));
     ScrubMetrics.register(metrics, replica, scrubber);
     health.monitor(scrubber);
-    add(NodeReporter.start(replica, health, feederSessions, idQueries));
+    return replica;
+  }
+
+  private ProblemMonitor startMonitoring(Replica replica) throws IOException {
+    ProblemMonitor problems = add(ProblemMonitor.start(replica));
+    health.monitor(problems);
+    add(NodeReporter.start(replica, health, feederSessions, idQueries, problems));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
-    add(SourceWarningLogger.start(replica));
-    return replica;
+    return problems;
   }
 
   private LeasequeryServer startLeasequery(
@@ -235,8 +249,32 @@ public final class Node implements AutoCloseable {
                   return null;
                 });
     leasequery.stats().register(metrics, leasequery.withheld(), leasequery::staleReads);
-    add(ConfigReloader.start(source, config, leasequery::setRequestors, leasequery::setProxies));
     return leasequery;
+  }
+
+  /** Starts to reload the list of requestors, and returns the diagnostics that follow this list. */
+  private RequestorDiagnostics watchRequestors(Replica replica, LeasequeryServer leasequery)
+      throws IOException {
+    LastQueries queries = leasequery.stats().lastQueries;
+    RequestorDiagnostics diagnostics =
+        new RequestorDiagnostics(
+            config.identity().node(),
+            requestorList(config.list(LeasequerySettings.REQUESTORS)),
+            queries::list,
+            queries::unlistedSince,
+            replica::collectLastQueries);
+    Consumer<List<RequestorRule>> onReload =
+        rules -> {
+          leasequery.setRequestors(rules);
+          diagnostics.setList(requestorList(rules));
+        };
+    health.monitor(add(ConfigReloader.start(source, config, onReload, leasequery::setProxies)));
+    return diagnostics;
+  }
+
+  private static RequestorList requestorList(List<RequestorRule> rules) {
+    return new RequestorList(
+        rules.stream().map(RequestorRule::from).toList(), new AccessList(rules)::admits);
   }
 
   private void startApi(Replica replica, LeasequeryServer leasequery, Optional<NodeTls> nodeTls)
@@ -359,10 +397,10 @@ public final class Node implements AutoCloseable {
                 try {
                   if (!terminated.await(FATAL_STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                       || !startFinished.await(FATAL_STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                    Runtime.getRuntime().halt(1);
+                    ProcessLog.flushAndHalt(1);
                   }
                 } catch (InterruptedException e) {
-                  Runtime.getRuntime().halt(1);
+                  ProcessLog.flushAndHalt(1);
                 }
               },
               "fatal");
@@ -373,7 +411,7 @@ public final class Node implements AutoCloseable {
         watchdog.start();
         stop.start();
       } catch (OutOfMemoryError e) {
-        Runtime.getRuntime().halt(1); // no threads left for an orderly stop
+        ProcessLog.flushAndHalt(1); // no threads left for an orderly stop
       }
     }
   }

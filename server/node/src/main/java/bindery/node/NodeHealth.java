@@ -1,13 +1,18 @@
 package bindery.node;
 
 import bindery.admin.health.ClusterHealth;
+import bindery.admin.health.DroppedLogCheck;
 import bindery.admin.health.FeederActivity;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
 import bindery.admin.health.OutdatedDataDetector;
+import bindery.admin.health.ProblemMonitor;
 import bindery.admin.health.Readiness;
 import bindery.admin.health.ReplicaHealthChecks;
+import bindery.admin.health.RequestorDiagnostics;
 import bindery.leasequery.LeasequeryServer;
+import bindery.logging.ProcessLog;
+import bindery.node.config.ConfigReloader;
 import bindery.peer.v1.StoreState;
 import bindery.query.WithheldReason;
 import bindery.raft.Replica;
@@ -17,6 +22,7 @@ import bindery.store.StoreView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -27,18 +33,24 @@ import org.jspecify.annotations.Nullable;
 final class NodeHealth implements Readiness {
   private final Supplier<Node.State> state;
   private final OutdatedDataDetector outdatedData = new OutdatedDataDetector();
+  private final DroppedLogCheck droppedLog = new DroppedLogCheck();
   private volatile @Nullable Replica replica;
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable StoreScrubber scrubber;
   private volatile @Nullable LeasequeryServer leasequeryServer;
+  private volatile @Nullable ProblemMonitor problems;
+  private volatile @Nullable ConfigReloader configReloader;
 
   // The checks that can only warn, in the order of /readyz.
   private final List<Advisory> advisories =
       List.of(
           new Advisory(Shown.ALSO_AS_WARNING, NodeHealth::diskCheck),
-          new Advisory(Shown.AS_CHECK, NodeHealth::feedAndClockChecks),
+          new Advisory(Shown.AS_CHECK, this::feedAndClockChecks),
           new Advisory(Shown.ALSO_AS_WARNING, unused -> storeCheck()),
-          new Advisory(Shown.AS_CHECK, unused -> Stream.ofNullable(tls).map(NodeTls::healthCheck)));
+          new Advisory(Shown.AS_CHECK, unused -> Stream.ofNullable(tls).map(NodeTls::healthCheck)),
+          new Advisory(Shown.ALSO_AS_WARNING, unused -> configCheck()),
+          new Advisory(Shown.ALSO_AS_WARNING, unused -> logCheck()),
+          new Advisory(Shown.ALSO_AS_WARNING, NodeHealth::requestorsCheck));
 
   private record Advisory(Shown shown, Function<Replica, Stream<HealthCheck>> checks) {}
 
@@ -63,6 +75,14 @@ final class NodeHealth implements Readiness {
 
   void monitor(StoreScrubber started) {
     scrubber = started;
+  }
+
+  void monitor(ProblemMonitor started) {
+    problems = started;
+  }
+
+  void monitor(ConfigReloader started) {
+    configReloader = started;
   }
 
   void monitor(NodeTls started) {
@@ -116,18 +136,36 @@ final class NodeHealth implements Readiness {
     return Stream.of(ReplicaHealthChecks.disk(running.status()));
   }
 
-  private static Stream<HealthCheck> feedAndClockChecks(Replica running) {
+  private Stream<HealthCheck> feedAndClockChecks(Replica running) {
+    ProblemMonitor monitor = Objects.requireNonNull(problems, "the node is serving");
     ReplicaStatus status = running.status();
     try (StoreView view = running.store().view()) {
       return Stream.of(
-          ReplicaHealthChecks.feed(status, view, FeederActivity.of(running)),
+          ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
           ReplicaHealthChecks.clock(status, view));
     }
   }
 
   private Stream<HealthCheck> storeCheck() {
     return Optional.ofNullable(scrubber).flatMap(StoreScrubber::problem).stream()
-        .map(text -> HealthCheck.warning(CheckType.STORE, text));
+        .map(text -> HealthCheck.routesAtRisk(CheckType.STORE, text));
+  }
+
+  // It can cost routes, because a router that the edit adds is still refused.
+  private Stream<HealthCheck> configCheck() {
+    return Optional.ofNullable(configReloader).flatMap(ConfigReloader::problem).stream()
+        .map(text -> HealthCheck.routesAtRisk(CheckType.CONFIG, text));
+  }
+
+  private Stream<HealthCheck> logCheck() {
+    long dropped = ProcessLog.droppedQueryLines() + ProcessLog.droppedOtherLines();
+    return droppedLog.run(dropped, System.nanoTime()).stream();
+  }
+
+  private static Stream<HealthCheck> requestorsCheck(Replica running) {
+    return Stream.of(
+        RequestorDiagnostics.check(
+            ReplicaHealthChecks.reachableReports(running.status()).values()));
   }
 
   @Override

@@ -3,8 +3,6 @@
 import { badge, byId, detail, element, note, table, update } from "./dom.js";
 import { ago, duration, number, plural } from "./format.js";
 
-export const isSourceOk = (source) => source.fed && source.warnings.length === 0;
-
 // Without a quorum, the node's data about the sources stands still.
 export const areSourcesKnown = (status) =>
   !status.checks.some((check) => ["quorum", "read-barrier"].includes(check.name) && check.verdict === "failed");
@@ -40,8 +38,14 @@ function state(source) {
   ];
 }
 
+const nameAndFeeders = (source) => [
+  source.name,
+  ...source.feeders.filter((feeder) => feeder.address)
+    .map((feeder) => detail(`${feeder.name} at ${feeder.address} via ${feeder.node}`)),
+];
+
 const COLUMNS = [
-  { title: "Source", cell: (source) => source.name },
+  { title: "Source", cell: nameAndFeeders },
   { title: "State", cell: state },
   { title: "Lag", isNumeric: true, cell: (source) => (source.lag_millis === undefined ? "-" : duration(source.lag_millis)) },
   { title: "Last seen", isNumeric: true, cell: (source) => ago(source.quiet_millis) },

@@ -1,8 +1,8 @@
 // Shows the cluster's state at the top of the page, or that the page is out of date.
 
-import { badge, byId, element, link, update } from "./dom.js";
+import { badge, byId, detail, element, update } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
-import { areSourcesKnown, isSourceOk } from "./sources.js";
+import { areSourcesKnown } from "./sources.js";
 
 const STATES = {
   healthy: { tone: "good", verdict: "Cluster healthy" },
@@ -19,18 +19,32 @@ function showVerdict(tone, verdict, reason) {
   document.title = [verdict, lastStatus?.node, "Bindery"].filter(Boolean).join(" - ");
 }
 
-// A healthy cluster still misses new leases if a source is down, behind or misconfigured, so the banner must not be green.
+const PROBLEMS_SHOWN_MAX = 10;
+
 function headline(status) {
   const state = STATES[status.cluster_state];
-  const down = status.sources.filter((source) => source.disconnected || source.silent).length;
-  const count = (...names) => status.sources.filter((source) => names.some((name) => source.warnings.includes(name))).length;
-  const problem = [
-    ["no updates from", down],
-    ["late updates from", count("behind")],
-    ["incomplete data from", count("server-check", "unconfirmed", "fight")],
-  ].find(([, sources]) => sources > 0);
-  if (state !== STATES.healthy || !problem) return state;
-  return { tone: "warn", verdict: `${state.verdict}, but ${problem[0]} ${plural(problem[1], "source")}` };
+  if (state === STATES.unavailable) return state;
+  const isHealthy = state === STATES.healthy;
+  if (status.problems.some((problem) => problem.can_cost_routes)) {
+    return { tone: "bad", verdict: isHealthy ? "Routers may lack routes" : `${state.verdict}, and routers may lack routes` };
+  }
+  const warnings = status.problems.filter((problem) => problem.verdict !== "ok").length;
+  return isHealthy && warnings > 0 ? { tone: "warn", verdict: `${state.verdict}, with ${plural(warnings, "warning")}` } : state;
+}
+
+function problemItem(problem) {
+  const tone = problem.verdict === "ok" ? "neutral" : "warn";
+  return element("li", "", badge(problem.can_cost_routes ? "bad" : tone, problem.name),
+    element("div", "", problem.can_cost_routes ? element("strong", "", "Can cost routes: ") : "", problem.cause,
+      detail(problem.remedy)));
+}
+
+function showProblems(problems) {
+  const worstFirst = [...problems].sort((first, second) => second.can_cost_routes - first.can_cost_routes);
+  const items = worstFirst.slice(0, PROBLEMS_SHOWN_MAX).map(problemItem);
+  const omitted = problems.length - items.length;
+  if (omitted > 0) items.push(element("li", "", `bindery health lists ${plural(omitted, "more problem")}.`));
+  update(byId("problems"), ...items);
 }
 
 const total = (label, value, tone) =>
@@ -44,7 +58,8 @@ export function showState(status) {
   update(byId("node"), status.node + (status.cluster ? ` in cluster ${status.cluster}` : ""));
   update(byId("version"), `Bindery ${status.version}, updated at ${dateTime(status.millis / 1000)} UTC`);
 
-  const sourcesOk = status.sources.filter(isSourceOk).length;
+  const affected = new Set(status.problems.flatMap((problem) => problem.sources));
+  const sourcesOk = status.sources.filter((source) => source.fed && !affected.has(source.name)).length;
   update(byId("totals"),
     total("This node", status.ready ? "Ready" : "Not ready", status.ready ? "" : "bad"),
     total("Voters up", `${status.voters_heard} of ${status.voters}`,
@@ -54,10 +69,7 @@ export function showState(status) {
       : total("Sources", "Unknown", "warn"),
     total("Bindings (last count)", status.bindings_counted ? number(status.bindings) : "counting"));
 
-  const problems = status.checks.filter((check) => check.verdict !== "ok");
-  update(byId("problems"), ...problems.map((check) => element("li", "",
-    badge(check.verdict === "failed" ? "bad" : "warn", check.name),
-    element("span", "excerpt", check.text), link("#checks", "Details"))));
+  showProblems(status.problems);
 }
 
 export function showStale(error) {

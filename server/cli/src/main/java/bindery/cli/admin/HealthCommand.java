@@ -9,6 +9,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.v1.CheckStatus;
+import bindery.v1.Problem;
 import bindery.v1.ProveResponse;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -30,8 +31,9 @@ import picocli.CommandLine.Mixin;
     description = {
       "Checks that each node can write and read. The node commits a Raft log entry, applies it, and"
           + " reads from its store.",
-      "Exits with 3 if a node fails or is unreachable. A degraded cluster, lesser disk, feed and"
-          + " clock problems, and members that were not checked, are warnings."
+      "Lists each problem with its cause and remedy, and marks those that can cost routes.",
+      "Exits with 3 if a node fails or is unreachable. A degraded cluster, all other problems, and"
+          + " members that were not checked, are warnings."
     },
     footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -121,8 +123,54 @@ public final class HealthCommand extends BaseCommand {
             .put("verdict", check.getVerdict().name().toLowerCase(Locale.ROOT))
             .put("text", check.getText());
       }
+      putProblems(object.putArray("problems"), response);
     }
     return object;
+  }
+
+  private static void putProblems(ArrayNode problems, ProveResponse response) {
+    for (CheckStatus check : response.getChecksList()) {
+      for (Problem problem : check.getProblemsList()) {
+        ObjectNode json =
+            problems
+                .addObject()
+                .put("name", problem.getName())
+                .put("check", check.getName())
+                .put("cause", problem.getCause())
+                .put("remedy", problem.getRemedy())
+                .put("can_cost_routes", problem.getCanCostRoutes());
+        problem.getSourcesList().forEach(json.putArray("sources")::add);
+      }
+    }
+  }
+
+  private void printProblems(String prefix, CheckStatus check) {
+    boolean isOk =
+        check.getVerdict() != CheckStatus.Verdict.FAILED
+            && check.getVerdict() != CheckStatus.Verdict.WARNING;
+    if (isOk && !isTerminal) {
+      return; // scripts treat output on standard error as a problem
+    }
+    String level =
+        switch (check.getVerdict()) {
+          case FAILED -> "Error: ";
+          case WARNING -> "Warning: ";
+          case OK, VERDICT_UNSPECIFIED, UNRECOGNIZED -> "Note: ";
+        };
+    String start = level + prefix + check.getName() + ": ";
+    if (!isOk && check.getProblemsCount() == 0) { // from an older node
+      printMessage(start + check.getText());
+    }
+    for (Problem problem : check.getProblemsList()) {
+      printMessage(
+          "%s%s. %s [%s%s]"
+              .formatted(
+                  start,
+                  problem.getCause(),
+                  problem.getRemedy(),
+                  problem.getName(),
+                  problem.getCanCostRoutes() ? ", can cost routes" : ""));
+    }
   }
 
   /** Prints errors and warnings, and returns true if there are no errors. */
@@ -142,14 +190,7 @@ public final class HealthCommand extends BaseCommand {
       if (!response.getFault().isEmpty()) {
         printMessage("Error: " + prefix + response.getFault());
       }
-      for (CheckStatus check : response.getChecksList()) {
-        String message = prefix + check.getName() + ": " + check.getText();
-        switch (check.getVerdict()) {
-          case FAILED -> printMessage("Error: " + message);
-          case WARNING -> printMessage("Warning: " + message);
-          case OK, VERDICT_UNSPECIFIED, UNRECOGNIZED -> {}
-        }
-      }
+      response.getChecksList().forEach(check -> printProblems(prefix, check));
       uncheckedMembers.addAll(response.getMembersList());
     }
     for (Reply<ProveResponse> reply : replies) {

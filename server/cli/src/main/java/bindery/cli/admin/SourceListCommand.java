@@ -26,8 +26,8 @@ import picocli.CommandLine.Command;
     description = {
       "Lists the sources. Shows each source's feeders (NAME@last sequence number), last contact,"
           + " clock offset, warnings (explained by bindery status) and resync state. Its"
-          + " lag, a disconnected source, and the progress of a resync are reported on standard"
-          + " error."
+          + " feeders' addresses, its lag, a disconnected source, and the progress of a resync are"
+          + " reported on standard error."
     },
     footer = {"", "Example: bindery source list --server n1"},
     mixinStandardHelpOptions = true)
@@ -74,6 +74,14 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
             "Warning: source "
                 + source.getName()
                 + " is disconnected, so its new leases are missing; start its feeder");
+      }
+      for (FeederStatus feeder : source.getFeedersList()) {
+        if (!feeder.getAddress().isEmpty()) {
+          notes.add(
+              "source %s: feeder %s is connected from %s to node %s"
+                  .formatted(
+                      source.getName(), feeder.getName(), feeder.getAddress(), feeder.getNode()));
+        }
       }
       if (source.hasLagMillis()) {
         boolean isBehind = source.getWarningsList().contains("behind");

@@ -303,7 +303,9 @@ final class StatusFormatter {
           .put("epoch", feeder.getEpoch())
           .put("session", feeder.getSession())
           .put("last_sequence", feeder.getLastSequence())
-          .put("sync_open", feeder.getSyncOpen());
+          .put("sync_open", feeder.getSyncOpen())
+          .put("address", feeder.getAddress())
+          .put("node", feeder.getNode());
     }
   }
 }

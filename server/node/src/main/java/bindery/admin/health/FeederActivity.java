@@ -1,11 +1,15 @@
 package bindery.admin.health;
 
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.peer.v1.FailedIdQueries;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
+import bindery.peer.v1.UnlinkedReport;
 import bindery.raft.Replica;
+import bindery.store.StoreView;
 import bindery.store.model.SourceMode;
+import bindery.v1.FeederConnection;
 import bindery.v1.SyncProgress;
 import java.util.HashMap;
 import java.util.List;
@@ -13,18 +17,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Shows which sources are disconnected or behind, and how far their resyncs have come, across the
- * whole cluster. It is an immutable view of the last result of this node's {@link FeederTracker}
- * and {@link IdQueryTracker}.
+ * Shows which feeders are connected, which sources are disconnected or behind, and how far their
+ * resyncs have come, across the whole cluster. It is an immutable view of the last report of this
+ * node's {@link NodeReporter}.
  */
 public final class FeederActivity {
   private final Map<Integer, SourceReport> reports = new HashMap<>();
   private final FailedIdQueries failedIdQueries;
+  private final Map<String, List<FeederConnection>> connections;
+  private final UnlinkedReport unlinked;
 
   public FeederActivity(NodeReport report) {
     failedIdQueries = report.getFailedIdQueries();
+    unlinked = report.getUnlinked();
+    connections =
+        report.getClusterConnectionsList().stream()
+            .collect(Collectors.groupingBy(FeederConnection::getSource));
     report.getSourcesList().forEach(source -> reports.put(source.getId(), source));
   }
 
@@ -47,7 +59,7 @@ public final class FeederActivity {
   }
 
   // The store has no flag below level 5, and there is no report just after a start.
-  private boolean isLongRunning(Source source) {
+  boolean isLongRunning(Source source) {
     return SourceMode.isLongRunning(source) || reportOf(source).getLongRunning();
   }
 
@@ -64,6 +76,30 @@ public final class FeederActivity {
     return report.hasSync() && SyncTracker.isOpen(source, report.getSync())
         ? Optional.of(report.getSync().getProgress())
         : Optional.empty();
+  }
+
+  /** Returns the connection of a feeder's current session; empty if no reachable member has it. */
+  public Optional<FeederConnection> connection(Source source, Feeder feeder) {
+    return connections(source, feeder)
+        .filter(each -> !each.getWaiting() && each.getSession() == feeder.getSession())
+        .findFirst();
+  }
+
+  /** Returns the processes that wait to use a feeder's name. */
+  List<FeederConnection> waiting(Source source, Feeder feeder) {
+    return connections(source, feeder).filter(FeederConnection::getWaiting).toList();
+  }
+
+  private Stream<FeederConnection> connections(Source source, Feeder feeder) {
+    return connections.getOrDefault(source.getName(), List.of()).stream()
+        .filter(each -> each.getFeeder().equals(feeder.getName()));
+  }
+
+  /** Returns the live leases without a link; none if the links have changed since the search. */
+  UnlinkedReport unlinked(StoreView view) {
+    return unlinked.getSourcesCount() > 0 && unlinked.getLinksChanged() == view.linksChanged()
+        ? unlinked
+        : UnlinkedReport.getDefaultInstance();
   }
 
   /** Returns the requestors that need IDs which the sources may not supply. */

@@ -1,41 +1,57 @@
 package bindery.admin.health;
 
+import bindery.base.Plural;
 import bindery.v1.CheckStatus;
+import bindery.v1.Problem;
+import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
- * Holds the result of one health check of a node.
+ * Holds the result of one health check of a node. The problems of all checks are the node's list of
+ * problems, which {@code bindery health}, the console and the metrics show.
  *
  * @param text a sentence with the finding and, if there is a problem, the remedy
+ * @param problems at least one unless the verdict is OK; with that verdict, only for information
  */
-public record HealthCheck(CheckType type, Verdict verdict, String text) {
+public record HealthCheck(CheckType type, Verdict verdict, String text, List<Problem> problems) {
+  private static final int PROBLEMS_IN_TEXT_MAX = 3;
+
+  /** Declares each check. Only the first four can make a node unready. */
   public enum CheckType {
     /** The node has started and is not stopping. */
-    START("start"),
+    START("start", "binderynotready"),
     /** The cluster has a leader. */
-    QUORUM("quorum"),
+    QUORUM("quorum", "binderynoleader"),
     /** A majority has recently answered this node's read barriers. */
-    READ_BARRIER("read-barrier"),
+    READ_BARRIER("read-barrier", "binderynotready"),
     /** The node has applied the committed entries. */
-    APPLY_LAG("apply-lag"),
-    /** The disk has free space and accepts writes. Never makes a node unready. */
-    DISK("disk"),
+    APPLY_LAG("apply-lag", "binderyapplylag"),
+    /** The disk has free space and accepts writes. */
+    DISK("disk", "binderydiskfault"),
     /** The store is damaged or differs from another member's. Omitted otherwise. */
-    STORE("store"),
-    /** The sources are feeding correctly. Never makes a node unready. */
-    FEED("feed"),
-    /** The clock agrees with the other members' clocks. Never makes a node unready. */
-    CLOCK("clock"),
+    STORE("store", "binderystoredamaged"),
+    /** The sources are feeding correctly. */
+    FEED("feed", "source-warnings"),
+    /** The clock agrees with the other members' clocks. */
+    CLOCK("clock", "binderyclockoff"),
     /**
-     * The certificate and CA do not expire soon, and their files are usable. Never makes a node
-     * unready. Omitted without TLS.
+     * The certificate and CA do not expire soon, and their files are usable. Omitted without TLS.
      */
-    TLS("tls");
+    TLS("tls", "binderycertificateends"),
+    /** The node could not restart with its configuration file. Omitted otherwise. */
+    CONFIG("config", "binderyconfigrefused"),
+    /** The node has recently dropped log lines. Omitted otherwise. */
+    LOG("log", "binderyloglinesdropped"),
+    /** Every node admits the listed requestors, and their queries succeed. */
+    REQUESTORS("requestors", "binderyrequestorfailing");
 
     private final String label;
+    private final String manualSection;
 
-    CheckType(String label) {
+    CheckType(String label, String manualSection) {
       this.label = label;
+      this.manualSection = manualSection;
     }
 
     /** Returns the name used in pages, metrics and command output. */
@@ -52,21 +68,71 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
     FAILED
   }
 
-  /** Returns this check with a filter applied to a text that may name leases. */
+  public HealthCheck {
+    problems = List.copyOf(problems);
+  }
+
+  /** Returns this check with a filter applied to the texts that may name leases or requestors. */
   public HealthCheck filtered(UnaryOperator<String> filter) {
-    return type == CheckType.FEED ? new HealthCheck(type, verdict, filter.apply(text)) : this;
+    if (type != CheckType.FEED && type != CheckType.CONFIG && type != CheckType.REQUESTORS) {
+      return this;
+    }
+    return new HealthCheck(
+        type,
+        verdict,
+        filter.apply(text),
+        problems.stream()
+            .map(problem -> problem.toBuilder().setCause(filter.apply(problem.getCause())).build())
+            .toList());
   }
 
   public static HealthCheck ok(CheckType type, String text) {
-    return new HealthCheck(type, Verdict.OK, text);
+    return new HealthCheck(type, Verdict.OK, text, List.of());
   }
 
+  /** Creates a warning about one problem that does not affect answers. */
   public static HealthCheck warning(CheckType type, String text) {
-    return new HealthCheck(type, Verdict.WARNING, text);
+    return ofOneProblem(type, Verdict.WARNING, text, /* canCostRoutes= */ false);
+  }
+
+  /** Creates a warning about these problems, of which there must be at least one. */
+  public static HealthCheck warning(CheckType type, List<Problem> problems) {
+    String text =
+        problems.stream()
+            .limit(PROBLEMS_IN_TEXT_MAX)
+            .map(HealthCheck::describe)
+            .collect(Collectors.joining("; "));
+    int omitted = problems.size() - PROBLEMS_IN_TEXT_MAX;
+    if (omitted > 0) {
+      text += "; " + Plural.of(omitted, "more warning") + " (see bindery health)";
+    }
+    return new HealthCheck(type, Verdict.WARNING, text, problems);
+  }
+
+  /** Creates a warning about one problem that can cost routes. */
+  public static HealthCheck routesAtRisk(CheckType type, String text) {
+    return ofOneProblem(type, Verdict.WARNING, text, /* canCostRoutes= */ true);
   }
 
   public static HealthCheck failed(CheckType type, String text) {
-    return new HealthCheck(type, Verdict.FAILED, text);
+    return ofOneProblem(type, Verdict.FAILED, text, /* canCostRoutes= */ true);
+  }
+
+  // The text already has the first step, so the remedy refers to the runbook.
+  private static HealthCheck ofOneProblem(
+      CheckType type, Verdict verdict, String text, boolean canCostRoutes) {
+    Problem problem =
+        Problem.newBuilder()
+            .setName(type.label)
+            .setCause(text)
+            .setRemedy("See docs/monitor.md#" + type.manualSection)
+            .setCanCostRoutes(canCostRoutes)
+            .build();
+    return new HealthCheck(type, verdict, text, List.of(problem));
+  }
+
+  static String describe(Problem problem) {
+    return problem.getCause() + ". " + problem.getRemedy();
   }
 
   public boolean isOk() {
@@ -92,6 +158,7 @@ public record HealthCheck(CheckType type, Verdict verdict, String text) {
               case FAILED -> CheckStatus.Verdict.FAILED;
             })
         .setText(text)
+        .addAllProblems(problems)
         .build();
   }
 }

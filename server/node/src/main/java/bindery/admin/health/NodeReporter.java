@@ -17,9 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness and
- * the state of the feeders. It has its own thread, so that a slow disk does not delay the
- * heartbeats.
+ * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness, the
+ * state of the feeders, and the findings of the {@link ProblemMonitor}. It has its own thread, so
+ * that a slow disk does not delay the heartbeats.
  *
  * <p>While the node is cut off from the cluster, it also makes long-running feeders fail over.
  */
@@ -33,20 +33,30 @@ public final class NodeReporter implements AutoCloseable {
   private final Readiness readiness;
   private final SessionRegistry sessions;
   private final IdQueryTracker idQueries;
+  private final ProblemMonitor problems;
   private final FeederTracker feeders = new FeederTracker(System.nanoTime());
 
   private NodeReporter(
-      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
+      Replica replica,
+      Readiness readiness,
+      SessionRegistry sessions,
+      IdQueryTracker idQueries,
+      ProblemMonitor problems) {
     this.replica = replica;
     this.readiness = readiness;
     this.sessions = sessions;
     this.idQueries = idQueries;
+    this.problems = problems;
   }
 
   /** Starts reporting. Close the reporter before the replica. */
   public static NodeReporter start(
-      Replica replica, Readiness readiness, SessionRegistry sessions, IdQueryTracker idQueries) {
-    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries);
+      Replica replica,
+      Readiness readiness,
+      SessionRegistry sessions,
+      IdQueryTracker idQueries,
+      ProblemMonitor problems) {
+    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries, problems);
     var unused =
         reporter.scheduler.scheduleWithFixedDelay(
             reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
@@ -55,7 +65,7 @@ public final class NodeReporter implements AutoCloseable {
 
   private void publish() {
     try {
-      NodeReport.Builder report = NodeReport.newBuilder();
+      NodeReport.Builder report = problems.findings().toBuilder();
       readiness.readinessChecks().stream()
           .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
           .forEach(check -> report.addFailedChecks(check.type().label()));

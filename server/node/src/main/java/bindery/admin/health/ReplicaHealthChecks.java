@@ -4,15 +4,16 @@ import bindery.admin.health.HealthCheck.CheckType;
 import bindery.base.Plural;
 import bindery.base.Quorum;
 import bindery.log.v1.Source;
+import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.store.StoreView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
+import java.util.TreeMap;
 
 /** Evaluates a node's health checks from the status of its replica and its store. */
 public final class ReplicaHealthChecks {
@@ -24,7 +25,6 @@ public final class ReplicaHealthChecks {
 
   private static final long LAST_SEEN_MILLIS_MAX = 10_000;
   private static final long TIME_AHEAD_MILLIS_MAX = 60_000;
-  private static final int LISTED_SOURCES_MAX = 3;
 
   private ReplicaHealthChecks() {}
 
@@ -59,6 +59,17 @@ public final class ReplicaHealthChecks {
   public static boolean isRecentlySeen(MemberStatus member) {
     return member.self()
         || (member.lastSeenMillis() >= 0 && member.lastSeenMillis() <= LAST_SEEN_MILLIS_MAX);
+  }
+
+  /** Returns the latest reports of this node and the members that it can reach, by name. */
+  public static Map<String, NodeReport> reachableReports(ReplicaStatus status) {
+    Map<String, NodeReport> reports = new TreeMap<>();
+    for (MemberStatus member : status.members()) {
+      if (isRecentlySeen(member)) {
+        member.report().ifPresent(report -> reports.put(member.member().name(), report));
+      }
+    }
+    return reports;
   }
 
   private static HealthCheck readBarrier(ReplicaStatus status) {
@@ -118,13 +129,13 @@ public final class ReplicaHealthChecks {
                 disk.syncMillis()));
   }
 
-  public static HealthCheck feed(ReplicaStatus status, StoreView view, FeederActivity activity) {
+  public static HealthCheck feed(
+      ReplicaStatus status, StoreView view, List<SourceWarning> warnings) {
     if (status.leader().isEmpty() && !view.sources().isEmpty()) {
       return HealthCheck.warning(
           CheckType.FEED,
           "this node receives no updates without a leader, so the state of the sources is unknown");
     }
-    List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     if (warnings.isEmpty()) {
       int sources = view.sources().size();
       return HealthCheck.ok(
@@ -135,14 +146,8 @@ public final class ReplicaHealthChecks {
             default -> sources + " sources";
           });
     }
-    List<String> messages = new ArrayList<>();
-    warnings.stream().limit(LISTED_SOURCES_MAX).forEach(warning -> messages.add(warning.text()));
-    if (warnings.size() > LISTED_SOURCES_MAX) {
-      messages.add(
-          Plural.of(warnings.size() - LISTED_SOURCES_MAX, "more warning")
-              + " (see bindery source list)");
-    }
-    return HealthCheck.warning(CheckType.FEED, messages.stream().collect(Collectors.joining("; ")));
+    return HealthCheck.warning(
+        CheckType.FEED, warnings.stream().map(SourceWarning::toProblem).toList());
   }
 
   private static String rewindAdvice(StoreView view) {
@@ -156,15 +161,17 @@ public final class ReplicaHealthChecks {
 
   public static HealthCheck clock(ReplicaStatus status, StoreView view) {
     if (view.hasTimeJumped()) {
-      return HealthCheck.warning(
-          CheckType.CLOCK,
+      String text =
           "cluster time has jumped "
               + view.clockJump().getAheadMillis() / 1_000
               + " s ahead of a DHCPv6 server's clock, so "
               + (view.isTimeContradicted()
                   ? "queries are refused"
                   : "lease history has wrong or unknown times")
-              + "; check the time synchronization of all these machines");
+              + "; check the time synchronization of all these machines";
+      return view.isTimeContradicted()
+          ? HealthCheck.routesAtRisk(CheckType.CLOCK, text)
+          : HealthCheck.warning(CheckType.CLOCK, text);
     }
     Optional<Source> uncertain =
         view.sources().stream()

@@ -7,6 +7,8 @@ import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
+import bindery.peer.v1.UnlinkedLeases;
+import bindery.peer.v1.UnlinkedReport;
 import bindery.store.DifferingLeases;
 import bindery.store.StoreView;
 import bindery.store.UnconfirmedFeeder;
@@ -15,6 +17,8 @@ import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
 import bindery.store.model.SourceObservation.Ratio;
 import bindery.store.model.SourceObservation.Unlinked;
+import bindery.v1.FeederConnection;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,6 +27,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -31,6 +36,7 @@ public final class SourceDiagnostics {
   private static final long CLOCK_SKEW_MILLIS_MAX = 5_000;
   private static final long LAG_MILLIS_MAX = 10_000;
   private static final int EXAMPLES_MAX = 3;
+  private static final Duration CERTIFICATE_TIME_LEFT_MIN = Duration.ofDays(30);
 
   private final StoreView view;
   private final FeederActivity activity;
@@ -122,6 +128,8 @@ public final class SourceDiagnostics {
   private void checkFeeders(Source source) {
     String name = source.getName();
     for (Feeder feeder : source.getFeedersList()) {
+      checkDuplicates(source, feeder);
+      activity.connection(source, feeder).ifPresent(this::checkCertificate);
       for (FeederFinding finding : feeder.getFindingsList()) {
         warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
       }
@@ -152,11 +160,75 @@ public final class SourceDiagnostics {
     }
   }
 
+  private void checkDuplicates(Source source, Feeder feeder) {
+    Optional<FeederConnection> running = activity.connection(source, feeder);
+    // A feeder that has just taken over can still be listed as waiting at another node.
+    long runningInstance = running.map(FeederConnection::getInstance).orElse(0L);
+    String waiting =
+        activity.waiting(source, feeder).stream()
+            .filter(each -> runningInstance == 0 || each.getInstance() != runningInstance)
+            .map(
+                each ->
+                    "the one at "
+                        + locate(each)
+                        + (each.getNeedsReload() ? " is waiting for a reload" : " is waiting"))
+            .distinct()
+            .limit(EXAMPLES_MAX)
+            .collect(Collectors.joining(", and "));
+    if (!waiting.isEmpty()) {
+      warnings.add(
+          SourceWarning.of(
+              SourceWarning.Kind.DUPLICATE_FEEDER,
+              List.of(source.getName()),
+              feeder.getName(),
+              "has more than one feeder named " + feeder.getName(),
+              running
+                      .map(each -> "the one at " + locate(each) + " is feeding")
+                      .orElse("the one that was feeding is not connected")
+                  + ", and "
+                  + waiting));
+    }
+  }
+
+  private void checkCertificate(FeederConnection connection) {
+    long end = connection.getCertificateEndSeconds();
+    long secondsLeft = end - view.clusterTime().unixSeconds();
+    if (connection.getLongRunning()
+        && end != 0
+        && secondsLeft < CERTIFICATE_TIME_LEFT_MIN.toSeconds()) {
+      warnings.add(
+          SourceWarning.of(
+              SourceWarning.Kind.CERTIFICATE,
+              List.of(connection.getSource()),
+              connection.getFeeder(),
+              "has a feeder whose certificate "
+                  + (secondsLeft < 0 ? "has expired" : "expires soon"),
+              "feeder %s at %s cannot connect with it after %s"
+                  .formatted(
+                      connection.getFeeder(), locate(connection), Instant.ofEpochSecond(end))));
+    }
+  }
+
+  // A loopback address identifies a host only together with the node.
+  private static String locate(FeederConnection connection) {
+    return connection.getAddress() + " (via node " + connection.getNode() + ")";
+  }
+
   private void checkSource(Source source) {
     SourceObservation observed = view.observation(source);
     String name = source.getName();
     checkRelayData(name, observed);
     checkLinks(name, observed);
+    if (observed.unlinked().isEmpty()) {
+      checkStoredLinks(source);
+    }
+    if (source.getPartlyFed()) {
+      add(
+          SourceWarning.Kind.PARTLY_FED,
+          name,
+          "is only partly loaded",
+          "queries that match nothing get QueryTerminated instead of an empty answer");
+    }
     long skewMillis = observed.skewMillis().orElse(0);
     if (Math.abs(skewMillis) >= CLOCK_SKEW_MILLIS_MAX) {
       add(
@@ -249,6 +321,22 @@ public final class SourceDiagnostics {
               "%s has subnet id %s, which belongs to link %s, but the lease is on link %s and is"
                   + " stored there",
               example.lease(), example.subnetId(), example.subnetLink(), example.link()));
+    }
+  }
+
+  // Updates show nothing after a link was deleted or the node has restarted, until clients renew.
+  private void checkStoredLinks(Source source) {
+    UnlinkedReport report = activity.unlinked(view);
+    UnlinkedLeases leases = report.getSourcesMap().get(source.getId());
+    if (leases != null) {
+      add(
+          SourceWarning.Kind.UNKNOWN_LINK,
+          source.getName(),
+          "has "
+              + (report.getTruncated() ? "at least " : "")
+              + Plural.of(leases.getCount(), "live lease")
+              + " without a link",
+          "queries by link do not find leases such as " + leases.getExample());
     }
   }
 

@@ -1,6 +1,7 @@
 package bindery.admin.health;
 
 import bindery.log.v1.FeederFinding;
+import bindery.v1.Problem;
 import java.util.List;
 
 /**
@@ -9,7 +10,7 @@ import java.util.List;
  * @param sources the names of the affected sources; two for a conflict
  * @param subject distinguishes several warnings of one kind and source; otherwise empty
  * @param summary a short sentence that names the source and the problem
- * @param text the summary, the evidence and the remedy
+ * @param cause the summary and the evidence
  * @param hidesLeases whether a lookup may lack valid leases
  */
 public record SourceWarning(
@@ -17,45 +18,52 @@ public record SourceWarning(
     List<String> sources,
     String subject,
     String summary,
-    String text,
+    String cause,
+    String remedy,
     boolean hidesLeases) {
-  /** States whether a lookup finds every valid lease in spite of a problem. */
-  private enum Leases {
-    COMPLETE,
-    MAY_BE_MISSING
+  /** States what may be missing because of a problem. */
+  private enum Missing {
+    NOTHING,
+    /** Lookups find every valid lease, but a router's query may not. */
+    ROUTES,
+    /** The store may lack valid leases, so both lookups and routers are affected. */
+    LEASES
   }
 
-  /** Declares each warning with its name, its effect on lookups and its remedy. */
+  /** Declares each warning with its name, its effect and its remedy. */
   public enum Kind {
-    /** A feeder has found a problem with its server. Its finding has the effect and the remedy. */
-    SERVER_CHECK("server-check", Leases.MAY_BE_MISSING, ""),
+    /**
+     * A feeder has found a problem with its server. Its finding has the fix, and says whether
+     * leases are missing. Complete leases can still lack what a route needs, such as the next hop.
+     */
+    SERVER_CHECK("server-check", Missing.ROUTES, "See docs/monitor.md#source-warnings"),
     /** A live feeder does not confirm that it receives all updates. */
     UNCONFIRMED(
         "unconfirmed",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "On its host, run systemctl status 'bindery-kea-*' and read its log. If another feeder"
             + " has replaced it, run bindery source remove-feeder {source} {feeder}, which removes"
             + " no lease"),
     /** The cluster kept other versions of leases than a resync reported. */
     DIFFERS(
         "differs",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "Compare bindery lease find with the servers. Remove a retired feeder or source, then"
             + " resync"),
     /** A requestor needs relay data, and almost no lease includes it. */
     NO_RELAYS(
         "no-relays",
-        Leases.COMPLETE,
+        Missing.ROUTES,
         "Make the requestor query by link, or make the DHCP server store relay data if it can"),
     /** A requestor needs relay-IDs, and relay data rarely includes one. */
     NO_RELAY_IDS(
         "no-relay-ids",
-        Leases.COMPLETE,
+        Missing.ROUTES,
         "Configure the relays to send the Relay-ID option (53), or query by link or remote-ID"),
     /** Leases are on links that are not configured. */
     UNKNOWN_LINK(
         "unknown-link",
-        Leases.COMPLETE,
+        Missing.ROUTES,
         "Define the link with its prefixes, subnet id or alias (bindery link put, bindery link"
             + " import-kea). For delegated prefixes, add their pool to the link (bindery link put"
             + " NAME PREFIX --pool POOL). If a command added the subnet to Kea, send config-write"
@@ -63,69 +71,83 @@ public record SourceWarning(
     /** Leases carry the subnet id of another link than the one they are on. */
     SUBNET_IDS(
         "subnet-ids",
-        Leases.COMPLETE,
+        Missing.ROUTES,
         "Import the DHCP server's configuration again (bindery link import-kea), or update the"
             + " subnet ids of the links. If the links are up to date, the lease is from before the"
             + " subnets were renumbered, or its relay has moved to another subnet"),
     /** Two sources assign one lease to different clients. */
     CONFLICT(
         "fight",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "A cluster has one address space, so VRFs with the same prefixes need a cluster each."
             + " Otherwise give the DHCP servers pools that do not overlap, or stop the feeder of"
             + " the unused server and remove its source (bindery source remove)"),
     /** The server's clock differs from cluster time. */
     CLOCK(
         "clock",
-        Leases.COMPLETE,
+        Missing.NOTHING,
         "Check time synchronization (NTP) on the hosts of the DHCP server and its feeder, and on"
             + " the nodes"),
     /** Updates from the server may be missing. */
     GAP(
         "gap",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "See the feeder's log for the cause, and check that it can reach each of its servers"),
     /** The server grants leases without reporting them. */
     UNREPORTED(
         "unreported",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "Configure the feeder as a peer on each server and enable lease updates (Kea:"
             + " send-lease-updates), or reconcile more often (--reconcile-every)"),
     /** A source with a continuously running feeder has stopped sending. */
     SILENT(
         "silent",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "Check that its feeder is running and can reach the DHCP server. Until then, queries that"
             + " match only its expired leases get QueryTerminated instead of an empty answer."
             + " Answers with live leases still succeed, but may lack others"),
     /** None of the source's long-running feeders is connected to a node. */
     DISCONNECTED(
         "disconnected",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "On the feeder's host, run systemctl status 'bindery-kea-*', and start the feeder or check"
             + " its log and its network. Only if the DHCP server is retired, delete all its leases"
             + " with bindery source remove {source}"),
     /** A feeder commits updates long after the server made them. */
     BEHIND(
         "behind",
-        Leases.MAY_BE_MISSING,
+        Missing.LEASES,
         "Check the load of the nodes and of the feeder's host. A kea-ha feeder is also slow while"
             + " it waits for each commit (event=kea_commit_wait in its log)"),
+    /** The first resync was incomplete, and no complete one has followed. */
+    PARTLY_FED("partly-fed", Missing.LEASES, "Fix the rejected leases, then run a full resync"),
+    /** Two processes use one feeder name. The cluster cannot know which is the right one. */
+    DUPLICATE_FEEDER(
+        "duplicate-feeder",
+        Missing.LEASES,
+        "Stop the wrong feeder, such as the one on a copied host. If the waiting feeder is the"
+            + " right one, then reload it (systemctl reload). If both are right, give them different names"),
+    /** The certificate of a long-running feeder expires soon. */
+    CERTIFICATE(
+        "certificate",
+        Missing.NOTHING,
+        "Renew the certificate (docs/secure.md#renew-certificates). This warning ends at the"
+            + " feeder's next connection, within 90 minutes"),
     /** A resync would remove so many leases that it needs an operator's approval. */
     SWEEP_HELD(
         "sweep-held",
-        Leases.COMPLETE,
+        Missing.NOTHING,
         "Check whether the DHCP server has lost its leases (bindery lease export --output kea-csv"
             + " writes a lease file for Kea); to approve the removal, run: bindery"
             + " source accept-sweep {source}");
 
     private final String label;
-    private final Leases leases;
+    private final Missing missing;
     private final String remedy;
 
-    Kind(String label, Leases leases, String remedy) {
+    Kind(String label, Missing missing, String remedy) {
       this.label = label;
-      this.leases = leases;
+      this.missing = missing;
       this.remedy = remedy;
     }
 
@@ -158,8 +180,9 @@ public record SourceWarning(
         sources,
         feeder.isEmpty() ? "" : "feeder " + feeder,
         summary,
-        summary + ": " + evidence + ". " + remedy,
-        kind.leases == Leases.MAY_BE_MISSING);
+        summary + ": " + evidence,
+        remedy,
+        kind.missing == Missing.LEASES);
   }
 
   static SourceWarning ofFinding(String source, String feeder, FeederFinding finding) {
@@ -171,7 +194,30 @@ public record SourceWarning(
         subject,
         summary,
         summary + ": " + finding.getMessage(),
+        Kind.SERVER_CHECK.remedy,
         finding.getHidesLeases());
+  }
+
+  /** Identifies a warning while its evidence changes. */
+  record Key(Kind kind, List<String> sources, String subject) {}
+
+  Key key() {
+    return new Key(kind, sources, subject);
+  }
+
+  /** Returns the cause and the remedy. */
+  public String text() {
+    return HealthCheck.describe(toProblem());
+  }
+
+  Problem toProblem() {
+    return Problem.newBuilder()
+        .setName(kind.label)
+        .addAllSources(sources)
+        .setCause(cause)
+        .setRemedy(remedy)
+        .setCanCostRoutes(kind.missing != Missing.NOTHING)
+        .build();
   }
 
   public boolean matches(Kind expectedKind, String source) {

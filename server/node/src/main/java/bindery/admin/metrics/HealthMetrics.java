@@ -3,10 +3,14 @@ package bindery.admin.metrics;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.Readiness;
 import bindery.metric.CallbackMetrics;
+import bindery.metric.LogMetrics;
+import bindery.v1.Problem;
 import io.prometheus.metrics.core.metrics.Info;
 import io.prometheus.metrics.instrumentation.jvm.JvmMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** Exports a node's version, readiness, health checks and JVM statistics as Prometheus metrics. */
 public final class HealthMetrics {
@@ -34,7 +38,35 @@ public final class HealthMetrics {
                 .checks()
                 .forEach(
                     check -> callback.call(gaugeValue(check.verdict()), check.type().label())));
+    own.gauges(
+        "problem",
+        "1 for each problem that bindery health lists. The series is absent otherwise.",
+        List.of("check", "problem", "source", "can_cost_routes"),
+        callback ->
+            problemLabels(readiness.checks())
+                .forEach(labels -> callback.call(1, labels.toArray(String[]::new))));
+    LogMetrics.register(own);
     JvmMetrics.builder().register(registry);
+  }
+
+  // A source can have several problems with one name, and a duplicate series would fail the scrape.
+  private static Set<List<String>> problemLabels(List<HealthCheck> checks) {
+    Set<List<String>> labels = new LinkedHashSet<>();
+    for (HealthCheck check : checks) {
+      for (Problem problem : check.problems()) {
+        List<String> sources =
+            problem.getSourcesCount() == 0 ? List.of("") : problem.getSourcesList();
+        for (String source : sources) {
+          labels.add(
+              List.of(
+                  check.type().label(),
+                  problem.getName(),
+                  source,
+                  Boolean.toString(problem.getCanCostRoutes())));
+        }
+      }
+    }
+    return labels;
   }
 
   private static int gaugeValue(HealthCheck.Verdict verdict) {

@@ -257,6 +257,9 @@ public final class ActiveAnswerPump {
       listener.onWriteFailed(cause);
       return;
     }
+    if (cause == null && !isLastPageFilled) {
+      audit.recordProgress(serverContext.stats().lastQueries);
+    }
     lastSendNanos = serverContext.nanos().getAsLong();
     resumeIfNeeded();
   }

@@ -5,6 +5,7 @@ import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -29,11 +30,17 @@ public final class AccessList {
   private record Prefix(String address, int length) {
     /** Returns the prefix in a canonical form. */
     String network() {
+      return HexFormat.of().formatHex(withHostBits(0)) + "/" + length;
+    }
+
+    /** Returns the first address for 0, and the last one for 0xff. */
+    byte[] withHostBits(int fill) {
       byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
       for (int bit = length; bit < 8 * bytes.length; bit++) {
-        bytes[bit / 8] &= (byte) ~(0x80 >>> (bit % 8));
+        int mask = 0x80 >>> (bit % 8);
+        bytes[bit / 8] = (byte) ((bytes[bit / 8] & ~mask) | (fill & mask));
       }
-      return HexFormat.of().formatHex(bytes) + "/" + length;
+      return bytes;
     }
 
     boolean isSingleAddress() {
@@ -126,6 +133,21 @@ public final class AccessList {
 
   static String network(String prefix) {
     return parse(prefix).network();
+  }
+
+  /**
+   * Returns true if an address is allowed, or the first and the last address of a prefix.
+   *
+   * @throws IllegalArgumentException if the text is neither
+   */
+  public boolean admits(String text) {
+    Prefix prefix = parse(text);
+    try {
+      return find(InetAddress.getByAddress(prefix.withHostBits(0))).isPresent()
+          && find(InetAddress.getByAddress(prefix.withHostBits(0xff))).isPresent();
+    } catch (UnknownHostException e) {
+      throw invalidPrefix(text, e);
+    }
   }
 
   /** Returns the rule for the address; empty if the address is not allowed. */

@@ -1,5 +1,6 @@
 package bindery.leasequery.stats;
 
+import bindery.logging.ProcessLog;
 import bindery.model.Ipv6Address;
 import bindery.v1.RequestorQuery;
 import bindery.wire.ActiveQuery;
@@ -175,6 +176,17 @@ public final class QueryAudit {
     return description.get();
   }
 
+  /** Records that a running active query has sent a message, so its requestor is being served. */
+  public void recordProgress(LastQueries lastQueries) {
+    long now = System.currentTimeMillis();
+    InetAddress address = from.getAddress();
+    lastQueries.recordProgress(
+        address,
+        new EndedQuery(
+            address, now, transport, summary, 0, 0, QueryOutcome.ANSWERED, Status.SUCCESS),
+        now);
+  }
+
   public void logUnanswered(LastQueries lastQueries, QueryOutcome outcome) {
     log(lastQueries, -1, 0, 0, 0, outcome, Status.SUCCESS);
   }
@@ -194,19 +206,15 @@ public final class QueryAudit {
       QueryOutcome outcome,
       Status status) {
     long millis = elapsedNanos / 1_000_000;
+    long now = System.currentTimeMillis();
     lastQueries.record(
         from.getAddress(),
         new EndedQuery(
-            from.getAddress(),
-            System.currentTimeMillis(),
-            transport,
-            summary,
-            bindings,
-            millis,
-            outcome,
-            status));
+            from.getAddress(), now, transport, summary, bindings, millis, outcome, status),
+        outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY ? now : 0);
     if (LOG.isInfoEnabled()) {
       LOG.info(
+          ProcessLog.QUERY,
           "event=query by={} from={} xid={} {} options={} revision={} bindings={} octets={} ms={}"
               + " outcome={}{}",
           LeasequeryStats.label(transport),

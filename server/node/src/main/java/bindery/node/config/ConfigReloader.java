@@ -1,7 +1,9 @@
 package bindery.node.config;
 
 import bindery.base.DaemonThreads;
+import bindery.base.Plural;
 import bindery.leasequery.admission.RequestorRule;
+import bindery.tls.ValidityPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Polls the configuration file and applies changes to its lists of requestors and proxies. An
- * invalid file is logged and ignored. Other options take effect at the next start.
+ * invalid file is logged and ignored, and is a {@link #problem} until it is corrected. Other
+ * options take effect at the next start.
  */
 public final class ConfigReloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);
@@ -27,7 +30,10 @@ public final class ConfigReloader implements AutoCloseable {
   private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(new DaemonThreads("config-watch"));
 
+  private volatile Optional<String> problem = Optional.empty();
+
   // Confined to the polling thread.
+  private List<String> errors = List.of();
   private int missingPolls;
   private NodeConfig current;
   private Optional<String> fingerprint;
@@ -59,28 +65,63 @@ public final class ConfigReloader implements AutoCloseable {
     return reloader;
   }
 
+  /** Returns why the node could not restart with its file; empty if it could. Thread-safe. */
+  public Optional<String> problem() {
+    return problem;
+  }
+
   private void poll() {
     Optional<String> latest = source.fingerprint();
     checkFileExists();
-    if (latest.isEmpty() || latest.equals(fingerprint)) {
+    if (latest.isEmpty()) {
       return;
     }
+    boolean hasChanged = !latest.equals(fingerprint);
     fingerprint = latest;
+    // An error can also be corrected in a file that the configuration names.
+    if (hasChanged || !errors.isEmpty()) {
+      errors = reload(hasChanged);
+    }
+    if (errors.isEmpty()) {
+      problem = Optional.empty();
+    } else if (!hasChanged) { // otherwise an editor may still be writing the file
+      setProblem(
+          errors.get(0)
+              + (errors.size() == 1 ? "" : ", and " + Plural.of(errors.size() - 1, "more error")));
+    }
+  }
+
+  private void setProblem(String reason) {
+    problem =
+        Optional.of(
+            "the node could not restart with its configuration file: %s; correct it, and test it with bindery node --check --config %s"
+                .formatted(reason, source.file()));
+  }
+
+  /** Applies the file if it is valid, and returns the errors that would prevent a start. */
+  private List<String> reload(boolean logsErrors) {
     try {
       apply(source.load());
+      return current.fileProblems(ValidityPolicy.WARN);
     } catch (ConfigException e) {
-      for (String problem : e.problems()) {
-        LOG.error(
-            "event=config_refused the changed configuration file is invalid;"
-                + " keeping the current settings: {}; fix it before the next restart,"
-                + " and check it with bindery node --check --config FILE",
-            problem);
+      if (logsErrors) {
+        for (String error : e.problems()) {
+          LOG.error(
+              "event=config_refused the changed configuration file is invalid;"
+                  + " keeping the current settings: {}; fix it before the next restart,"
+                  + " and check it with bindery node --check --config FILE",
+              error);
+        }
       }
+      return e.problems();
     } catch (RuntimeException e) {
-      LOG.error(
-          "event=config_refused cannot reload the configuration file; keeping the current"
-              + " settings; check the file with bindery node --check --config FILE",
-          e);
+      if (logsErrors) {
+        LOG.error(
+            "event=config_refused cannot reload the configuration file; keeping the current"
+                + " settings; check the file with bindery node --check --config FILE",
+            e);
+      }
+      return List.of(e.toString());
     }
   }
 
@@ -88,6 +129,7 @@ public final class ConfigReloader implements AutoCloseable {
   private void checkFileExists() {
     missingPolls = source.isFileMissing() ? missingPolls + 1 : 0;
     if (missingPolls == MISSING_POLLS_BEFORE_ERROR) {
+      setProblem("the file no longer exists");
       LOG.error(
           "event=config_gone the configuration file no longer exists; keeping the current settings;"
               + " restore the file before the next restart");

@@ -23,12 +23,20 @@ public record ConfigSource(
     return file != null && !Files.exists(file);
   }
 
-  /** Returns the file's modification time and size, or empty if there is no file at the moment. */
+  /**
+   * Returns the file's modification time, size and readability, or empty if there is no file at the
+   * moment.
+   */
   Optional<String> fingerprint() {
     try {
       return file == null
           ? Optional.empty()
-          : Optional.of(Files.getLastModifiedTime(file) + " " + Files.size(file));
+          : Optional.of(
+              Files.getLastModifiedTime(file)
+                  + " "
+                  + Files.size(file)
+                  + " "
+                  + Files.isReadable(file));
     } catch (IOException e) {
       return Optional.empty(); // the file may be in the middle of being replaced
     }

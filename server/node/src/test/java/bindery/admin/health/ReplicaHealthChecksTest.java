@@ -86,7 +86,8 @@ final class ReplicaHealthChecksTest {
       FeederActivity activity = new FeederActivity(NodeReport.getDefaultInstance());
       return Stream.of(
               ReplicaHealthChecks.disk(status()),
-              ReplicaHealthChecks.feed(status(), view, activity),
+              ReplicaHealthChecks.feed(
+                  status(), view, SourceDiagnostics.warningsFor(view, activity)),
               ReplicaHealthChecks.clock(status(), view))
           .filter(check -> check.type() == type)
           .findFirst()

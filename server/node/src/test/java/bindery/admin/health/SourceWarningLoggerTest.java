@@ -11,8 +11,6 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Tests when a source warning is logged. */
@@ -25,7 +23,7 @@ final class SourceWarningLoggerTest {
   private final SourceWarningLogger warningLogger = new SourceWarningLogger();
 
   private static SourceWarning warning(SourceWarning.Kind kind, String text) {
-    return new SourceWarning(kind, List.of("kea"), "", text, text, false);
+    return new SourceWarning(kind, List.of("kea"), "", text, text, "Fix it", false);
   }
 
   @BeforeEach
@@ -39,7 +37,6 @@ final class SourceWarningLoggerTest {
   void stop() {
     logger.detachAppender(log);
     logger.setLevel(null);
-    warningLogger.close();
   }
 
   /** Reports the warnings at the given time and returns the resulting log messages. */
@@ -52,10 +49,10 @@ final class SourceWarningLoggerTest {
   @Test
   void update_persistentWarning_isLoggedHourly() {
     assertThat(update(Duration.ZERO, CLOCK))
-        .containsExactly("event=source_warning warning=clock 1s");
+        .containsExactly("event=source_warning warning=clock 1s. Fix it");
     assertThat(update(Duration.ofMinutes(30), warning(SourceWarning.Kind.CLOCK, "2s"))).isEmpty();
     assertThat(update(Duration.ofMinutes(60), warning(SourceWarning.Kind.CLOCK, "3s")))
-        .containsExactly("event=source_warning warning=clock 3s");
+        .containsExactly("event=source_warning warning=clock 3s. Fix it");
   }
 
   @Test
@@ -90,16 +87,5 @@ final class SourceWarningLoggerTest {
     assertThat(update(Duration.ofMinutes(11))).hasSize(1);
     assertThat(update(Duration.ofMinutes(25))).isEmpty();
     assertThat(update(Duration.ofMinutes(26), CLOCK)).hasSize(1);
-  }
-
-  @ParameterizedTest
-  @EnumSource(names = {"GAP", "UNKNOWN_LINK", "SUBNET_IDS"})
-  void update_warningThatFeedersRepair_isLoggedOnlyIfItLasts(SourceWarning.Kind kind) {
-    SourceWarning active = warning(kind, "open");
-    assertThat(update(Duration.ZERO, active)).isEmpty();
-    assertThat(update(Duration.ofSeconds(10))).isEmpty();
-
-    assertThat(update(Duration.ofMinutes(2), active)).isEmpty();
-    assertThat(update(Duration.ofMinutes(3), active)).hasSize(1);
   }
 }

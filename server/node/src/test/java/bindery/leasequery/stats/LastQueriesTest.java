@@ -25,7 +25,8 @@ final class LastQueriesTest {
   private void record(int requestor) throws IOException {
     table.record(
         InetAddress.getByAddress(ByteBuffer.allocate(4).putInt(requestor).array()),
-        () -> query(requestor));
+        () -> query(requestor),
+        0);
   }
 
   @Test

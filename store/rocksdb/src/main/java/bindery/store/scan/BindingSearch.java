@@ -36,6 +36,7 @@ public final class BindingSearch {
   // A remote-ID key starts with the space and the size, followed by the enterprise number.
   private static final int ENTERPRISE_OFFSET = 4;
   private static final long ENTERPRISE_MAX = 0xffff_ffffL;
+  private static final int NO_LINK = 0;
 
   private final PinnedSnapshot pinned;
   private final RowReader reader;
@@ -63,7 +64,14 @@ public final class BindingSearch {
 
   /** Visits every lease. */
   public boolean all(Visitor visitor) {
-    return scan((row, size) -> true, visitor);
+    return scan(RangeScan.scanAll(pinned, ColumnFamily.BINDING), (row, size) -> true, visitor);
+  }
+
+  /** Visits the leases that belong to no link. */
+  public boolean withoutLink(Visitor visitor) {
+    List<KeyRange> ranges = KeyRange.of(new byte[0], List.of(NO_LINK));
+    return scan(
+        new RangeScan(pinned, ColumnFamily.BINDING, true, 0, ranges), (row, size) -> true, visitor);
   }
 
   /**
@@ -71,15 +79,18 @@ public final class BindingSearch {
    * client's DUID, the hardware address, the relay data and the host names in their plain form.
    */
   public boolean containing(List<BytePattern> patterns, Visitor visitor) {
-    return scan((row, size) -> BytePattern.anyOccursIn(patterns, row, size), visitor);
+    return scan(
+        RangeScan.scanAll(pinned, ColumnFamily.BINDING),
+        (row, size) -> BytePattern.anyOccursIn(patterns, row, size),
+        visitor);
   }
 
   private interface RowFilter {
     boolean accepts(byte[] row, int size);
   }
 
-  private boolean scan(RowFilter filter, Visitor visitor) {
-    try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
+  private boolean scan(RangeScan scan, RowFilter filter, Visitor visitor) {
+    try (scan) {
       long visits = 0;
       while (scan.next()) {
         onRow.run();

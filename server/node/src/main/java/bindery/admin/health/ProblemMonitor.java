@@ -1,0 +1,116 @@
+package bindery.admin.health;
+
+import bindery.base.DaemonThreads;
+import bindery.log.v1.Source;
+import bindery.peer.v1.NodeReport;
+import bindery.raft.Replica;
+import bindery.store.StoreView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks every second for the problems that need a search or a history, and logs the problems of
+ * sources. It has its own thread, so that a slow search delays no report and no health check.
+ * Thread-safe.
+ */
+public final class ProblemMonitor implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(ProblemMonitor.class);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final ScheduledExecutorService scheduler =
+      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("problem-watch"));
+  private final Replica replica;
+  private final RepairGracePeriod gracePeriod = new RepairGracePeriod();
+  private final SourceWarningLogger logger = new SourceWarningLogger();
+  private final UnlinkedLeaseFinder unlinked = new UnlinkedLeaseFinder();
+  private volatile @Nullable RequestorDiagnostics requestors;
+  private volatile NodeReport findings = NodeReport.getDefaultInstance();
+
+  private ProblemMonitor(Replica replica) {
+    this.replica = replica;
+  }
+
+  /** Starts polling. Close the monitor before the replica. */
+  public static ProblemMonitor start(Replica replica) {
+    ProblemMonitor monitor = new ProblemMonitor(replica);
+    var unused =
+        monitor.scheduler.scheduleWithFixedDelay(
+            monitor::poll,
+            POLL_INTERVAL.toMillis(),
+            POLL_INTERVAL.toMillis(),
+            TimeUnit.MILLISECONDS);
+    return monitor;
+  }
+
+  /** Starts to look for problems of requestors too. */
+  public void monitor(RequestorDiagnostics diagnostics) {
+    requestors = diagnostics;
+  }
+
+  /** Returns this monitor's fields of the node's report. */
+  NodeReport findings() {
+    return findings;
+  }
+
+  /** Returns the current source warnings, except those that a feeder may be about to repair. */
+  public List<SourceWarning> sourceProblems(StoreView view) {
+    FeederActivity activity = FeederActivity.of(replica);
+    return problemsAmong(SourceDiagnostics.warningsFor(view, activity), view, activity);
+  }
+
+  private List<SourceWarning> problemsAmong(
+      List<SourceWarning> warnings, StoreView view, FeederActivity activity) {
+    Set<String> longRunning =
+        view.sources().stream()
+            .filter(activity::isLongRunning)
+            .map(Source::getName)
+            .collect(Collectors.toSet());
+    long now = System.nanoTime();
+    return warnings.stream()
+        .filter(warning -> gracePeriod.isProblem(warning, longRunning, now))
+        .toList();
+  }
+
+  private void poll() {
+    try (StoreView view = replica.store().view()) {
+      FeederActivity activity = FeederActivity.of(replica);
+      List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
+      gracePeriod.update(warnings, System.nanoTime());
+      logger.update(problemsAmong(warnings, view, activity), System.nanoTime());
+
+      NodeReport.Builder report = NodeReport.newBuilder();
+      RequestorDiagnostics diagnostics = requestors;
+      if (diagnostics != null) {
+        report.mergeFrom(
+            diagnostics.poll(
+                () -> ReplicaHealthChecks.reachableReports(replica.status()),
+                System.currentTimeMillis()));
+      }
+      // A node that replays its log passes through old states, in which links may be missing.
+      if (replica.publishedReport().getReady()) {
+        report.setUnlinked(unlinked.poll(view));
+      }
+      findings = report.build();
+    } catch (RuntimeException e) {
+      if (!scheduler.isShutdown()) {
+        LOG.warn(
+            "event=source_watch_failed {}; the periodic check for problems failed and"
+                + " will be retried; report a bug if it repeats",
+            e.toString());
+      }
+    }
+  }
+
+  @Override
+  public void close() {
+    scheduler.shutdownNow();
+  }
+}

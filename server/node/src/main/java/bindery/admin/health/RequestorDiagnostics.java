@@ -1,0 +1,183 @@
+package bindery.admin.health;
+
+import bindery.admin.health.HealthCheck.CheckType;
+import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.RequestorListReport;
+import bindery.v1.Problem;
+import bindery.v1.RequestorQuery;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Finds the problems of this node's requestors: failing queries, requestors that only other members
+ * admit, and refused addresses. Members exchange the results, so every node shows all of them.
+ *
+ * <p>One thread calls {@link #poll}. The other methods are thread-safe.
+ */
+public final class RequestorDiagnostics {
+  // A node remembers thousands of requestors, so not every poll reads them.
+  private static final Duration SCAN_INTERVAL = Duration.ofSeconds(5);
+  // An operator edits the nodes' files one after another.
+  private static final Duration EDIT_TIME = Duration.ofMinutes(1);
+  private static final Duration UNLISTED_AGE_MAX = Duration.ofMinutes(15);
+  private static final int EXAMPLES_MAX = 3;
+
+  private final String node;
+  private final Supplier<List<RequestorQuery>> lastQueries;
+  private final LongFunction<List<String>> unlistedSince;
+  private final FailedQueryTracker failedQueries;
+  private volatile RequestorList list;
+
+  private final Map<String, Long> lackingSinceMillis = new HashMap<>();
+  private NodeReport latest = NodeReport.getDefaultInstance();
+  private long scannedMillis;
+
+  /**
+   * Creates the diagnostics of one node.
+   *
+   * @param unlistedSince returns the addresses that were refused since a time of the wall clock
+   * @param clusterQueries requests the last queries of every member
+   */
+  public RequestorDiagnostics(
+      String node,
+      RequestorList list,
+      Supplier<List<RequestorQuery>> lastQueries,
+      LongFunction<List<String>> unlistedSince,
+      Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> clusterQueries) {
+    this.node = node;
+    this.list = list;
+    this.lastQueries = lastQueries;
+    this.unlistedSince = unlistedSince;
+    failedQueries = new FailedQueryTracker(clusterQueries);
+  }
+
+  public void setList(RequestorList reloaded) {
+    list = reloaded;
+  }
+
+  /** Combines the members' reports. Anyone can cause a refusal, so that alone is no warning. */
+  public static HealthCheck check(Collection<NodeReport> reports) {
+    List<Problem> problems =
+        reports.stream()
+            .flatMap(report -> report.getRequestorProblemsList().stream())
+            .sorted(Comparator.comparing(Problem::getCanCostRoutes).reversed())
+            .toList();
+    return problems.stream().anyMatch(Problem::getCanCostRoutes)
+        ? HealthCheck.warning(CheckType.REQUESTORS, problems)
+        : new HealthCheck(
+            CheckType.REQUESTORS,
+            HealthCheck.Verdict.OK,
+            "no listed requestor is known to fail",
+            problems);
+  }
+
+  /**
+   * Returns the fields about requestors for this node's report.
+   *
+   * @param reports supplies the reports of the reachable members, by name
+   */
+  NodeReport poll(Supplier<Map<String, NodeReport>> reports, long nowMillis) {
+    if (Math.abs(nowMillis - scannedMillis) >= SCAN_INTERVAL.toMillis()) {
+      scannedMillis = nowMillis;
+      Map<String, RequestorListReport> others = new TreeMap<>();
+      reports.get().forEach((member, report) -> others.put(member, report.getRequestorList()));
+      others.remove(node);
+      NodeReport.Builder report =
+          NodeReport.newBuilder().setRequestorList(list.report(List.copyOf(others.values())));
+      checkQueries(report, nowMillis);
+      checkLists(report, others, nowMillis);
+      checkUnlisted(report, nowMillis);
+      latest = report.build();
+    }
+    return latest;
+  }
+
+  private void checkQueries(NodeReport.Builder report, long nowMillis) {
+    String failed =
+        examples(
+            failedQueries.update(lastQueries.get(), nowMillis).stream()
+                .filter(query -> list.admits(query.getRequestor()))
+                .map(RequestorDiagnostics::describe));
+    if (!failed.isEmpty()) {
+      report
+          .addRequestorProblemsBuilder()
+          .setName("query-failed")
+          .setCanCostRoutes(true)
+          .setCause(
+              "queries failed at node "
+                  + node
+                  + ", and no node has answered their requestors since: "
+                  + failed)
+          .setRemedy(
+              "Correct the cause, then repeat the query on the router. bindery relay list shows the last query of each requestor");
+    }
+  }
+
+  private static String describe(RequestorQuery query) {
+    return "%s (%s: %s)"
+        .formatted(
+            query.getRequestor(),
+            query.getQuery(),
+            query.getStatus().isEmpty() ? query.getOutcome() : query.getStatus());
+  }
+
+  private void checkLists(
+      NodeReport.Builder report, Map<String, RequestorListReport> others, long nowMillis) {
+    Map<String, String> memberByPrefix = new TreeMap<>();
+    others.forEach(
+        (member, other) ->
+            list.lacking(other).forEach(prefix -> memberByPrefix.putIfAbsent(prefix, member)));
+    lackingSinceMillis.keySet().retainAll(memberByPrefix.keySet());
+    memberByPrefix
+        .keySet()
+        .removeIf(
+            prefix ->
+                nowMillis - lackingSinceMillis.computeIfAbsent(prefix, unused -> nowMillis)
+                    < EDIT_TIME.toMillis());
+    if (!memberByPrefix.isEmpty()) {
+      report
+          .addRequestorProblemsBuilder()
+          .setName("requestors-differ")
+          .setCanCostRoutes(true)
+          .setCause(
+              "node "
+                  + node
+                  + " refuses requestors that other nodes admit: "
+                  + examples(
+                      memberByPrefix.entrySet().stream()
+                          .map(each -> each.getKey() + " (listed on " + each.getValue() + ")")))
+          .setRemedy("Make leasequery.requestors the same on all nodes");
+    }
+  }
+
+  private void checkUnlisted(NodeReport.Builder report, long nowMillis) {
+    String refused =
+        examples(
+            unlistedSince.apply(nowMillis - UNLISTED_AGE_MAX.toMillis()).stream()
+                .filter(address -> !list.admits(address)));
+    if (!refused.isEmpty()) {
+      report
+          .addRequestorProblemsBuilder()
+          .setName("unlisted-requestor")
+          .setCause(
+              "node " + node + " has recently refused addresses that it does not list: " + refused)
+          .setRemedy("If one is your router, add it to leasequery.requestors on all nodes");
+    }
+  }
+
+  private static String examples(Stream<String> all) {
+    List<String> first = all.limit(EXAMPLES_MAX + 1).toList();
+    return first.size() > EXAMPLES_MAX
+        ? String.join(", ", first.subList(0, EXAMPLES_MAX)) + " and more"
+        : String.join(", ", first);
+  }
+}
