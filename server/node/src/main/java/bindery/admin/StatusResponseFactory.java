@@ -115,7 +115,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     }
     warnings.forEach(warning -> status.addWarnings(warning.text()));
     for (Job job : view.jobs()) {
-      JobStatus jobStatus = JobStatusMapper.toProto(job);
+      JobStatus jobStatus = JobStatusMapper.toProto(job, view.sources());
       status.addJobs(jobStatus);
       if (jobStatus.getKind() == JobStatus.Kind.SWEEP_HELD) {
         status.addWarnings(JobStatusMapper.heldSweepWarning(jobStatus));

@@ -8,6 +8,7 @@ import bindery.peer.v1.SourceReport;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.v1.FeederConnection;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
@@ -70,8 +71,15 @@ public final class NodeReporter implements AutoCloseable {
           .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
           .forEach(check -> report.addFailedChecks(check.type().label()));
       ReplicaStatus status = replica.status();
+      List<Source> sources;
+      try (StoreView view = replica.store().view()) {
+        sources = view.sources();
+      }
+      addConnections(report, status, sources);
       idQueries.addTo(report, status.members(), System.currentTimeMillis());
-      report.setReady(report.getFailedChecksCount() == 0).addAllSources(trackFeeders(status));
+      report
+          .setReady(report.getFailedChecksCount() == 0)
+          .addAllSources(trackFeeders(status, sources));
       replica.publishReport(report.build());
     } catch (RuntimeException e) {
       if (!scheduler.isShutdown()) {
@@ -83,11 +91,23 @@ public final class NodeReporter implements AutoCloseable {
     }
   }
 
-  private List<SourceReport> trackFeeders(ReplicaStatus status) {
-    List<Source> sources;
-    try (StoreView view = replica.store().view()) {
-      sources = view.sources();
+  private void addConnections(
+      NodeReport.Builder report, ReplicaStatus status, List<Source> sources) {
+    List<FeederConnection> own = sessions.connections();
+    report.addAllConnections(own).addAllClosedConnections(sessions.closedConnections(sources));
+    for (ReplicaStatus.MemberStatus member : status.members()) {
+      if (ReplicaHealthChecks.isRecentlySeen(member)) {
+        List<FeederConnection> connections =
+            member.self()
+                ? own
+                : member.report().map(NodeReport::getConnectionsList).orElse(List.of());
+        connections.forEach(
+            each -> report.addClusterConnections(each.toBuilder().setNode(member.member().name())));
+      }
     }
+  }
+
+  private List<SourceReport> trackFeeders(ReplicaStatus status, List<Source> sources) {
     long now = System.nanoTime();
     List<SourceReport> reports =
         feeders.update(
