@@ -14,13 +14,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests on a real node that destructive commands count, ask and are logged. Each test has its own
  * network number N, with the source sN and the prefix 2001:db8:N::/64.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class DestructiveCommandsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static SingleNodeCluster node;
@@ -104,6 +108,7 @@ final class DestructiveCommandsTest {
   }
 
   @Test
+  @Order(1) // the other tests add history records
   void sweepAndRetention_showWhatWouldBeDeleted() {
     resync(3, "live", 30);
     resync(3, "old-file", 2);
@@ -117,7 +122,7 @@ final class DestructiveCommandsTest {
     runUnasked("settings set --retain-history 6mo");
     assertThat(decline("settings set --retain-history 6h"))
         .contains("from 180 days to 6 hours", "deletes 0 history records");
-    // A health check advances cluster time. The other tests add up to three records.
+    // A health check advances cluster time.
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
@@ -125,7 +130,7 @@ final class DestructiveCommandsTest {
             () -> {
               var unused = CommandRun.of(words("health"));
               assertThat(decline("settings set --retain-history 1s"))
-                  .containsPattern("deletes (28|31) history records");
+                  .contains("deletes 28 history records");
             });
     runUnasked("settings set --retain-history 6h --yes");
   }
