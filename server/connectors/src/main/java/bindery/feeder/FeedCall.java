@@ -1,6 +1,5 @@
 package bindery.feeder;
 
-import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.MessageLimit;
 import bindery.apiclient.ServerList.Server;
@@ -12,8 +11,6 @@ import bindery.v1.Open;
 import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +38,7 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
     this.server = server;
   }
 
-  void start(FeederId feeder, Open.Mode mode) {
+  void start(FeederId feeder, Open.Mode mode, boolean isReconnect) {
     server.channel().resetConnectBackoff();
     FeedGrpc.newStub(server.channel()).stream(this);
     requests()
@@ -52,16 +49,10 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
                         .setSource(feeder.source())
                         .setFeeder(feeder.feeder())
                         .setEpoch(feeder.epoch())
-                        .setMode(mode))
+                        .setMode(mode)
+                        .setInstance(feeder.instance())
+                        .setReconnect(isReconnect && feeder.instance() != 0))
                 .build());
-  }
-
-  /** Returns the cluster's epoch of a feeder that it has fenced; otherwise 0. */
-  public static long heldEpoch(ApiException failure) {
-    Matcher epoch =
-        Pattern.compile(Pattern.quote(NodeApi.HELD_EPOCH) + "(\\d{1,18})$")
-            .matcher(String.valueOf(failure.getMessage()));
-    return failure.kind() == Kind.FENCED && epoch.find() ? Long.parseLong(epoch.group(1)) : 0;
   }
 
   /**
@@ -74,16 +65,11 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
   static @Nullable Kind permanentFailureKind(Status status, long epoch, boolean awaitsRenewal) {
     return switch (status.getCode()) {
       case UNAUTHENTICATED -> awaitsRenewal ? null : Kind.REFUSED;
+      case ALREADY_EXISTS -> Kind.FENCED;
+      // A removed feeder has epoch 0. The next session shows whether it has lost anything.
       case FAILED_PRECONDITION ->
-          String.valueOf(status.getDescription()).endsWith(NodeApi.HELD_EPOCH + epoch)
-              ? null
-              : Kind.FENCED;
-      case INVALID_ARGUMENT,
-          NOT_FOUND,
-          ALREADY_EXISTS,
-          PERMISSION_DENIED,
-          UNIMPLEMENTED,
-          OUT_OF_RANGE ->
+          holdsEpoch(status, epoch) || holdsEpoch(status, 0) ? null : Kind.FENCED;
+      case INVALID_ARGUMENT, NOT_FOUND, PERMISSION_DENIED, UNIMPLEMENTED, OUT_OF_RANGE ->
           Kind.REFUSED;
       case OK,
           UNAVAILABLE,
@@ -96,6 +82,10 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
           DATA_LOSS ->
           null;
     };
+  }
+
+  private static boolean holdsEpoch(Status status, long epoch) {
+    return String.valueOf(status.getDescription()).endsWith(NodeApi.HELD_EPOCH + epoch);
   }
 
   Server server() {

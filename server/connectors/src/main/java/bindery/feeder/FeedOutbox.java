@@ -64,24 +64,14 @@ final class FeedOutbox {
   }
 
   /**
-   * Returns an error if the new session shows that the cluster lost acknowledged items, or that
-   * another program uses this name and epoch. Otherwise returns null.
+   * Throws if the new session shows that the cluster lost acknowledged items, or that another
+   * program uses this name and epoch.
    */
-  @Nullable ApiException checkSession(Opened session, FeederId feeder) {
+  void checkSession(Opened session, FeederId feeder) throws ApiException {
     long storedSequence = session.getLastSequence();
-    if (!session.getIncarnation().equals(incarnation) || storedSequence < acknowledged) {
-      return new ApiException(
-          Kind.RESTORED,
-          "the cluster was restored: it has the items of "
-              + feeder
-              + " up to sequence "
-              + storedSequence
-              + ", but had acknowledged them up to "
-              + acknowledged
-              + "; send all leases again");
-    }
+    SessionErrors.checkNothingLost(session, feeder, incarnation, acknowledged);
     if (storedSequence >= nextSequence()) {
-      return new ApiException(
+      throw new ApiException(
           Kind.FENCED,
           "another program is feeding as "
               + feeder
@@ -91,7 +81,6 @@ final class FeedOutbox {
               + (nextSequence() - 1)
               + "; give each feeder its own name");
     }
-    return null;
   }
 
   /**

@@ -15,6 +15,7 @@ import bindery.v1.FeedResponse;
 import bindery.v1.Item;
 import bindery.v1.Open;
 import bindery.v1.Opened;
+import bindery.v1.Ping;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import java.time.Duration;
@@ -71,33 +72,47 @@ public final class FeedStream implements AutoCloseable {
   // Held while calling the listener, to keep the calls in order. Acquired before the monitor.
   private final ReentrantLock deliveryLock = new ReentrantLock();
 
-  @GuardedBy("this") private @Nullable FeedOutbox outbox; // null until the first session opens
+  @GuardedBy("this")
+  private @Nullable FeedOutbox outbox; // null until the first session opens
 
-  @GuardedBy("this") private @Nullable FeedCall call;
+  @GuardedBy("this")
+  private @Nullable FeedCall call;
 
-  @GuardedBy("this") private @Nullable Opened opened;
+  @GuardedBy("this")
+  private @Nullable Opened opened;
 
-  @GuardedBy("this") private @Nullable ApiException failure;
+  @GuardedBy("this")
+  private @Nullable ApiException failure;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
-  @GuardedBy("this") private boolean hasUnconfirmedOpen; // an open request may still be committed
+  @GuardedBy("this")
+  private boolean hasUnconfirmedOpen; // an open request may still be committed
 
-  @GuardedBy("this") private int flushers;
+  @GuardedBy("this")
+  private int flushers;
 
-  @GuardedBy("this") private long deliveredThrough;
+  @GuardedBy("this")
+  private long deliveredThrough;
 
-  @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
+  @GuardedBy("this")
+  private final FeedRetryPolicy retryPolicy;
 
-  @GuardedBy("this") private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
+  @GuardedBy("this")
+  private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
 
-  @GuardedBy("this") private @Nullable LongSupplier arrivalDelayMillis;
+  @GuardedBy("this")
+  private @Nullable LongSupplier arrivalDelayMillis;
 
-  @GuardedBy("this") private @Nullable BatchPacer pacer;
+  @GuardedBy("this")
+  private @Nullable BatchPacer pacer;
 
-  @GuardedBy("this") private boolean isSendScheduled;
+  @GuardedBy("this")
+  private boolean isSendScheduled;
 
-  @GuardedBy("this") private long clockSampleNanos = System.nanoTime();
+  @GuardedBy("this")
+  private long clockSampleNanos = System.nanoTime();
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -112,7 +127,8 @@ public final class FeedStream implements AutoCloseable {
    * Opens a session on the first server that grants one.
    *
    * @throws ApiException {@code UNREACHABLE} if none does within {@code giveUpAfter}, {@code
-   *     FENCED} if the cluster has a higher epoch, {@code REFUSED} if the name or epoch is invalid
+   *     FENCED} if the cluster has a higher epoch or the name is in use, {@code REFUSED} if the
+   *     name or epoch is invalid
    */
   public static FeedStream open(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener)
@@ -132,6 +148,7 @@ public final class FeedStream implements AutoCloseable {
     var unused =
         timer.scheduleWithFixedDelay(
             this::checkTimeout, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    var unusedPings = timer.scheduleWithFixedDelay(this::ping, 1, 1, TimeUnit.SECONDS);
     Set<HostPort> probed = new HashSet<>();
     Set<HostPort> wrongPorts = new HashSet<>();
     Optional<FeedCall> unanswered = awaitSession();
@@ -305,14 +322,16 @@ public final class FeedStream implements AutoCloseable {
     timer.shutdownNow();
   }
 
-  @GuardedBy("this") private boolean hasCapacity(int size) {
+  @GuardedBy("this")
+  private boolean hasCapacity(int size) {
     FeedOutbox buffer = outbox();
     return buffer.isEmpty()
         || (buffer.itemCount() < options.windowItems()
             && buffer.bytes() + size <= options.windowBytes());
   }
 
-  @GuardedBy("this") private FeedOutbox outbox() {
+  @GuardedBy("this")
+  private FeedOutbox outbox() {
     if (outbox == null) {
       throw new IllegalStateException("the feed stream was never opened");
     }
@@ -336,13 +355,17 @@ public final class FeedStream implements AutoCloseable {
     retryPolicy.startWaiting(System.nanoTime());
     try {
       call = new FeedCall(callbacks, servers.current());
-      call.start(feeder, options.isService() ? Open.Mode.LONG_RUNNING : Open.Mode.ONE_TIME);
+      call.start(
+          feeder,
+          options.isService() ? Open.Mode.LONG_RUNNING : Open.Mode.ONE_TIME,
+          outbox != null);
     } catch (RuntimeException e) {
       fail(new ApiException(Kind.OTHER, "cannot start a feed call to a node", e));
     }
   }
 
-  @GuardedBy("this") private void sendPending() {
+  @GuardedBy("this")
+  private void sendPending() {
     FeedCall current = call;
     // The transport is ready before the server has opened the session.
     if (current == null || !current.isOpened() || failure != null || closed) {
@@ -379,7 +402,8 @@ public final class FeedStream implements AutoCloseable {
   }
 
   // If it returns true, the timer sends the held items.
-  @GuardedBy("this") private boolean isPacing() {
+  @GuardedBy("this")
+  private boolean isPacing() {
     long holdNanos =
         pacer == null || outbox().isEmpty()
             ? 0
@@ -394,6 +418,12 @@ public final class FeedStream implements AutoCloseable {
   private synchronized void sendHeld() {
     isSendScheduled = false;
     sendPending();
+  }
+
+  private synchronized void ping() {
+    if (!closed && call != null && call.isReady() && opened().hasPrevious()) {
+      call.send(FeedRequest.newBuilder().setPing(Ping.getDefaultInstance()).build());
+    }
   }
 
   private synchronized void checkTimeout() {
@@ -411,11 +441,13 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private boolean isAwaiting(FeedCall from) {
+  @GuardedBy("this")
+  private boolean isAwaiting(FeedCall from) {
     return !from.isOpened() || outbox().hasSent();
   }
 
-  @GuardedBy("this") private void fail(ApiException reason) {
+  @GuardedBy("this")
+  private void fail(ApiException reason) {
     failure = reason;
     if (call != null) {
       call.cancel(String.valueOf(reason.getMessage()));
@@ -424,7 +456,8 @@ public final class FeedStream implements AutoCloseable {
     notifyAll();
   }
 
-  @GuardedBy("this") private void onCallFailed(FeedCall failedCall, Status status) {
+  @GuardedBy("this")
+  private void onCallFailed(FeedCall failedCall, Status status) {
     String text =
         failedCall.server().address() + ": " + servers.describe(failedCall.server(), status);
     boolean wasAwaiting = isAwaiting(failedCall);
@@ -450,7 +483,7 @@ public final class FeedStream implements AutoCloseable {
       text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last error: " + text;
     }
     if (failureKind != null) {
-      fail(new ApiException(failureKind, text));
+      fail(new ApiException(failureKind, text, status.asException()));
       return;
     }
     boolean isPersistent =
@@ -466,13 +499,15 @@ public final class FeedStream implements AutoCloseable {
     var unused = timer.schedule(this::connect, retryPolicy.backoffMillis(), TimeUnit.MILLISECONDS);
   }
 
-  @GuardedBy("this") private void onSessionOpened(FeedCall from, Opened response) {
+  @GuardedBy("this")
+  private void onSessionOpened(FeedCall from, Opened response) {
     if (outbox == null) {
       outbox = new FeedOutbox(response);
       deliveredThrough = response.getLastSequence();
     }
-    ApiException mismatch = outbox.checkSession(response, feeder);
-    if (mismatch != null) {
+    try {
+      outbox.checkSession(response, feeder);
+    } catch (ApiException mismatch) {
       fail(mismatch);
       return;
     }
@@ -487,7 +522,8 @@ public final class FeedStream implements AutoCloseable {
 
   // Releases an acknowledged batch. Returns null and fails the stream if the acknowledgement
   // matches no batch.
-  @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
+  @GuardedBy("this")
+  private @Nullable Committed onAck(FeedCall from, Ack ack) {
     if (pacer != null) {
       pacer.recordAck(outbox().itemCount(), System.nanoTime());
     }

@@ -8,8 +8,14 @@ package bindery.feeder;
  * @param feeder the feeding program, with the same syntax
  * @param epoch at least 1. Reuse it to resume, or raise it to start over; a feeder that cannot
  *     resume can use {@link System#currentTimeMillis}
+ * @param instance identifies this run of a feeder that waits for its name; 0 to displace any other
+ *     session
  */
-public record FeederId(String source, String feeder, long epoch) {
+public record FeederId(String source, String feeder, long epoch, long instance) {
+  public FeederId(String source, String feeder, long epoch) {
+    this(source, feeder, epoch, 0);
+  }
+
   @Override
   public String toString() {
     return source + "/" + feeder + " epoch " + epoch;

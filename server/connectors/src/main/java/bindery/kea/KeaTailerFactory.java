@@ -3,6 +3,7 @@ package bindery.kea;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.feeder.FeederNameGuard;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.LeaseFileTailer.BackgroundTask;
 import bindery.feeder.tail.TailerOptions;
@@ -90,7 +91,17 @@ public final class KeaTailerFactory {
       }
 
       @Override
-      public void onClusterRestored() {
+      public void onStart(FeederNameGuard guard) {
+        linkSync.guardWith(guard);
+      }
+
+      @Override
+      public void onLinksChanged(List<Long> subnetIds) {
+        linkSync.onLinksChanged(subnetIds);
+      }
+
+      @Override
+      public void onWritesLost() {
         linkSync.requestReimport();
       }
     };

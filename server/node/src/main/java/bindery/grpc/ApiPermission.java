@@ -30,6 +30,7 @@ enum ApiPermission {
       Map.ofEntries(
           Map.entry(FeedGrpc.getStreamMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getReportFindingsMethod().getFullMethodName(), FEED),
+          Map.entry(FeedGrpc.getCheckFeederMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getPutLinkMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getChangeLinksMethod().getFullMethodName(), FEED),
           Map.entry(FeedGrpc.getCheckLinkUsageMethod().getFullMethodName(), FEED),

@@ -122,6 +122,7 @@ public final class ApiServer implements AutoCloseable {
     services.forEach(service -> builder.addService(guard.guard(service.bindService())));
     // Interceptors run in the reverse of this order.
     builder.addStreamTracerFactory(guard).intercept(new AdminAudit()).intercept(guard);
+    builder.intercept(new ClientConnection.Interceptor());
     try {
       if (tls.isPresent()) {
         tls.get().configure(builder, connections, refusals);

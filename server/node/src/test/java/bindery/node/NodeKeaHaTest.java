@@ -121,6 +121,32 @@ final class NodeKeaHaTest {
           assertThat(new LinkClient(api, TIMEOUT).list().getLinksList())
               .extracting(Link::getName)
               .containsExactly("kea1/5");
+          // The connector waits for its name, and still acknowledges Kea.
+          await()
+              .atMost(TIMEOUT)
+              .until(
+                  () -> {
+                    assertThat(bulkApply(listen))
+                        .contains("Bulk apply of 1 IPv6 leases completed.");
+                    return get(metrics, "/metrics").matches("(?s).*outcome=\"not_taken\"} [1-9].*");
+                  });
+        }
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(() -> assertThat(get(listen, "/status")).contains("gap: none"));
+
+        // No epoch can follow this one, so the cluster refuses the connector permanently.
+        try (ServerList api =
+            new ServerList(
+                List.of(
+                    HostPort.parse(
+                        NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))))) {
+          FeedStream.open(
+                  api,
+                  new FeederId("kea1", config.identity().node(), Long.MAX_VALUE),
+                  FeedOptions.DEFAULT,
+                  acked -> {})
+              .close();
           await()
               .atMost(TIMEOUT)
               .untilAsserted(

@@ -1,6 +1,7 @@
 package bindery.cli.feed;
 
 import bindery.command.BaseCommand;
+import bindery.command.Confirmation;
 import bindery.command.Invocation;
 import bindery.dhcpd.DhcpdLeaseFileReader;
 import bindery.dhcpd.DhcpdLeaseJournal;
@@ -42,6 +43,8 @@ public final class FeedDhcpdCommand extends BaseCommand {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
+  @Mixin private final Confirmation confirmation;
+
   @Option(names = "--add", description = "Keeps the source's leases that are not in the file.")
   private boolean isAdding;
 
@@ -52,6 +55,7 @@ public final class FeedDhcpdCommand extends BaseCommand {
 
   public FeedDhcpdCommand(Invocation invocation) {
     this.invocation = invocation;
+    confirmation = new Confirmation(invocation);
   }
 
   @Override
@@ -77,6 +81,7 @@ public final class FeedDhcpdCommand extends BaseCommand {
           .number();
     }
     try (DhcpdLeaseFileReader leases = DhcpdLeaseFileReader.open(file)) {
+      new ImportPrompt(confirmation, arguments.api(), err()).confirm(feeder, !isAdding);
       return new FeedRunner(
               leases, feeder, arguments.api(), command.getErr(), invocation.terminal(), !isAdding)
           .run()

@@ -2,8 +2,10 @@ package bindery.cli.feed;
 
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
+import bindery.feeder.FeederId;
 import bindery.feeder.LineReader;
 import java.io.FileInputStream;
 import java.io.IOException;
@@ -53,6 +55,8 @@ public final class FeedJsonCommand extends BaseCommand {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
+  @Mixin private final Confirmation confirmation;
+
   @Option(
       names = "--sync",
       description =
@@ -70,19 +74,16 @@ public final class FeedJsonCommand extends BaseCommand {
 
   public FeedJsonCommand(Invocation invocation) {
     this.invocation = invocation;
+    confirmation = new Confirmation(invocation);
   }
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
     try (JsonUpdateReader updates = open()) {
+      FeederId feeder = arguments.feederId("json", "json");
+      new ImportPrompt(confirmation, arguments.api(), err()).confirm(feeder, isSync);
       FeedRunner runner =
-          new FeedRunner(
-              updates,
-              arguments.feederId("json", "json"),
-              arguments.api(),
-              err(),
-              invocation.terminal(),
-              isSync);
+          new FeedRunner(updates, feeder, arguments.api(), err(), invocation.terminal(), isSync);
       ExitCode code = runner.run();
       // Unlike a lease file, this input is the user's own, so a skipped line may be a typo.
       return (runner.hasSkipped() ? ExitCode.REJECTS : code).number();

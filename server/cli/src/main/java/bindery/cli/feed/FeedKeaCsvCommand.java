@@ -3,11 +3,13 @@ package bindery.cli.feed;
 import bindery.apiclient.ServerList;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.Confirmation;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeedInput;
 import bindery.feeder.FeederId;
+import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.KeaTailerFactory;
 import bindery.kea.check.FindingReporter;
@@ -53,6 +55,8 @@ public final class FeedKeaCsvCommand extends BaseCommand {
 
   @Mixin private FeedArguments arguments = new FeedArguments();
 
+  @Mixin private final Confirmation confirmation;
+
   @Mixin private CheckArguments check = new CheckArguments();
 
   @Option(
@@ -91,6 +95,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
 
   public FeedKeaCsvCommand(Invocation invocation) {
     this.invocation = invocation;
+    confirmation = new Confirmation(invocation);
   }
 
   @Override
@@ -125,6 +130,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
       return follow(file, feeder, monitor, accepted);
     }
     try (FeedInput rows = KeaLeaseFileReader.open(file, monitor.relayVariables())) {
+      new ImportPrompt(confirmation, arguments.api(), err()).confirm(feeder, !isAdding);
       return new FeedRunner(
               rows, feeder, arguments.api(), command.getErr(), invocation.terminal(), !isAdding)
           .run()
@@ -181,20 +187,6 @@ public final class FeedKeaCsvCommand extends BaseCommand {
             accepted,
             tailerOptions.positionFile().map(position -> Path.of(position + ".checks")),
             System::nanoTime);
-    FileTailRunner runner =
-        new FileTailRunner(
-            tailerOptions,
-            (options, servers, auxiliaryServers, reporter) ->
-                KeaTailerFactory.create(
-                    options,
-                    monitor,
-                    controlSocket != null,
-                    servers,
-                    auxiliaryServers,
-                    reporter,
-                    links -> checker.reportLinkProblems(links::problems)),
-            arguments.api(),
-            command.getErr());
     if (keaConfig == null && controlSocket == null) {
       printMessage(
           "Warning: Kea's settings are not checked without --kea-config or --control-socket");
@@ -202,8 +194,24 @@ public final class FeedKeaCsvCommand extends BaseCommand {
     try (ServerList servers = arguments.api().serversForService();
         FindingReporter findings =
             new FindingReporter(checker, servers, feeder.source(), feeder.feeder())) {
-      findings.start();
-      return runner.run(invocation.environment()).number();
+      FileTailRunner.TailerFactory factory =
+          (options, feedServers, auxiliaryServers, reporter) -> {
+            LeaseFileTailer tailer =
+                KeaTailerFactory.create(
+                    options,
+                    monitor,
+                    controlSocket != null,
+                    feedServers,
+                    auxiliaryServers,
+                    reporter,
+                    links -> checker.reportLinkProblems(links::problems));
+            findings.guardWith(tailer.guard());
+            findings.start();
+            return tailer;
+          };
+      return new FileTailRunner(tailerOptions, factory, arguments.api(), command.getErr())
+          .run(invocation.environment())
+          .number();
     }
   }
 }

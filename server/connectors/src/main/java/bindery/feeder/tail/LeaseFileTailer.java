@@ -3,18 +3,21 @@ package bindery.feeder.tail;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
+import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
 import bindery.base.DaemonThreads;
 import bindery.feeder.AckListener;
 import bindery.feeder.CoverageSupport;
-import bindery.feeder.FeedCall;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
-import bindery.feeder.FeederId;
+import bindery.feeder.FeederNameGuard;
+import bindery.feeder.SessionErrors;
+import bindery.feeder.SourceWatcher;
 import bindery.model.LineLimit;
+import bindery.v1.Opened;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
@@ -34,9 +37,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Tails the lease files of a DHCPv6 server and feeds every entry to the cluster until stopped.
  *
- * <p>It starts with a full resync or resumes from a saved position, and resyncs after every gap. It
- * waits through any cluster outage and fails only if it is fenced or refused. Memory is bounded by
- * one {@link FeedStream} window and one entry.
+ * <p>It starts with a full resync or resumes from a saved position, and resyncs after every gap,
+ * and after another program has replaced its leases. It waits through any cluster outage and while
+ * another program uses its name, and fails if it is refused. Memory is bounded by one {@link
+ * FeedStream} window and one entry.
  */
 public final class LeaseFileTailer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileTailer.class);
@@ -61,6 +65,8 @@ public final class LeaseFileTailer {
   private final Optional<PositionFile> positionFile;
   private final TailerProgressReporter progress;
   private final CoverageSupport coverage;
+  private final FeederNameGuard guard;
+  private final SourceWatcher watcher;
   // Accessed only by the tailing thread.
   private long epoch;
   private boolean isOpen; // whether the current session was ever opened
@@ -78,7 +84,14 @@ public final class LeaseFileTailer {
       return true;
     }
 
-    default void onClusterRestored() {}
+    /** Called before the first run, with the guard that says whether the task may write. */
+    default void onStart(FeederNameGuard guard) {}
+
+    /** Called when what the task has written may be lost or overwritten. */
+    default void onWritesLost() {}
+
+    /** Receives the source's subnet ids that belong to a link, after any link has changed. */
+    default void onLinksChanged(List<Long> subnetIds) {}
   }
 
   /**
@@ -106,6 +119,23 @@ public final class LeaseFileTailer {
     AdminClient admin = new AdminClient(adminServers, options.callTimeout());
     coverage = new CoverageSupport(admin);
     progress = new TailerProgressReporter(tracker, state, admin, reporter, System::nanoTime);
+    FeederChecker checker = FeederChecker.of(adminServers, options.callTimeout());
+    guard = new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
+    watcher =
+        new SourceWatcher(
+            checker,
+            guard,
+            this::onImport,
+            ids -> this.backgroundTasks.forEach(task -> task.onLinksChanged(ids)));
+  }
+
+  public FeederNameGuard guard() {
+    return guard;
+  }
+
+  private void onImport() {
+    LOG.warn("event=source_overwritten {}; running a full resync", SourceWatcher.IMPORTED);
+    state.requestResync();
   }
 
   private void onRejected(LineRange lines, String lease, String reason) {
@@ -130,8 +160,8 @@ public final class LeaseFileTailer {
    *
    * @throws IOException if the directory of the lease file or position file is missing, or an
    *     existing file is unreadable or not a lease file at startup
-   * @throws ApiException {@code FENCED} if another program feeds under this name, {@code REFUSED}
-   *     if the cluster refuses this feeder
+   * @throws ApiException {@code FENCED} if another program feeds under this name and the node is
+   *     too old to say for how long, {@code REFUSED} if the cluster refuses this feeder
    * @throws InterruptedException if interrupted other than by {@link #stop}
    */
   public void run() throws IOException, ApiException, InterruptedException {
@@ -151,19 +181,23 @@ public final class LeaseFileTailer {
     journal.check();
     ScheduledThreadPoolExecutor executor =
         new ScheduledThreadPoolExecutor(
-            2 + backgroundTasks.size(), new DaemonThreads("follow-aside"));
+            3 + backgroundTasks.size(), new DaemonThreads("follow-aside"));
     try {
       repeat(
           executor,
           () -> {
-            progress.check();
+            if (!guard.isWaiting()) {
+              progress.check();
+            }
             return TailerProgressReporter.CHECK_INTERVAL;
           });
       repeat(executor, coverage::refresh);
       for (BackgroundTask backgroundTask : backgroundTasks) {
+        backgroundTask.onStart(guard);
         awaitReady(backgroundTask);
         repeat(executor, backgroundTask::runOnce);
       }
+      repeat(executor, watcher::poll);
       runSessions(loadPosition(), clock, nanoTime);
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
@@ -184,10 +218,15 @@ public final class LeaseFileTailer {
     tracker.wake();
   }
 
-  /** Makes a full resync start once all rows are read and the file exists. Thread-safe. */
+  /**
+   * Makes a full resync start once all rows are read and the file exists. A tailer that waits for
+   * its name may take over instead. Thread-safe.
+   */
   public void requestResync() {
-    reporter.accept("a full resync was requested");
-    state.requestResync();
+    if (!guard.reload()) {
+      reporter.accept("a full resync was requested");
+      state.requestResync();
+    }
   }
 
   /**
@@ -280,11 +319,20 @@ public final class LeaseFileTailer {
     epoch = saved.map(SavedPosition::epoch).orElseGet(clock::getAsLong);
     Optional<SavedPosition> from = saved;
     while (!state.isStopping()) {
+      if (guard.consumeTakeover()) {
+        backgroundTasks.forEach(BackgroundTask::onWritesLost);
+        epoch = Math.max(clock.getAsLong(), Math.max(epoch, guard.storedEpoch()) + 1);
+        from = Optional.empty();
+      }
       long startNanos = System.nanoTime();
       try {
         runSession(from, nanoTime);
       } catch (ApiException e) {
-        long heldEpoch = isOpen ? 0 : FeedCall.heldEpoch(e);
+        if (!isOpen && SessionErrors.isNameInUse(e)) {
+          awaitName(e);
+          continue; // the position is still valid if that session was this feeder's, before a crash
+        }
+        long heldEpoch = isOpen ? 0 : SessionErrors.heldEpoch(e);
         long now = clock.getAsLong();
         // The clock may have been corrected while the tailer waited for the cluster.
         long startMillis = now - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
@@ -301,16 +349,43 @@ public final class LeaseFileTailer {
         } else if (heldEpoch > epoch && heldEpoch < startMillis) {
           reporter.accept("the clock was behind when this feeder started; using a higher epoch");
         } else if (e.kind() == Kind.RESTORED) {
-          state.countGap();
-          LOG.warn("event=cluster_restored {}; running a full resync", e.getMessage());
-          backgroundTasks.forEach(BackgroundTask::onClusterRestored);
+          onItemsLost(e);
         } else {
-          throw e;
+          awaitName(e);
+          epoch = Math.max(epoch, guard.storedEpoch());
         }
       }
       epoch = Math.max(clock.getAsLong(), epoch + 1);
       from = Optional.empty();
     }
+  }
+
+  private void onItemsLost(ApiException reason) {
+    state.countGap();
+    if (SessionErrors.isRemoval(reason)) {
+      LOG.warn(
+          "event=source_removed {}; running a full resync; to remove it permanently, stop this feeder first",
+          reason.getMessage());
+    } else {
+      LOG.warn("event=cluster_restored {}; running a full resync", reason.getMessage());
+    }
+    backgroundTasks.forEach(BackgroundTask::onWritesLost);
+  }
+
+  private void awaitName(ApiException failure) throws ApiException, InterruptedException {
+    state.setCaughtUp(false);
+    state.beginWaiting();
+    try {
+      guard.awaitName(failure, isOpen);
+    } finally {
+      state.endWaiting();
+    }
+  }
+
+  private static boolean hasForeignSession(SavedPosition saved, Opened opened) {
+    return saved.session() != 0
+        && opened.hasPrevious()
+        && opened.getPrevious().getSession() != saved.session();
   }
 
   private void runSession(Optional<SavedPosition> from, LongSupplier nanoTime)
@@ -323,13 +398,15 @@ public final class LeaseFileTailer {
                 .orElse(AckedProgress.NONE));
     try (FeedStream stream = open(listener)) {
       isOpen = true;
+      guard.onOpened();
       if (from.isPresent()) {
         SavedPosition saved = from.get();
-        if (!stream.opened().getIncarnation().equals(saved.incarnation())
-            || stream.opened().getLastSequence() < saved.sequence()) {
-          throw new ApiException(
-              Kind.RESTORED,
-              "the cluster was restored or the source was removed after the position was saved");
+        SessionErrors.checkNothingLost(
+            stream.opened(), guard.feederId(epoch), saved.incarnation(), saved.sequence());
+        if (hasForeignSession(saved, stream.opened())) {
+          LOG.warn(
+              "event=position_unusable another program may have used this feeder name since the position was saved; running a full resync");
+          return; // a new epoch fences that program, which may have a copy of the position
         }
       }
       TailerSession.Context context =
@@ -352,7 +429,7 @@ public final class LeaseFileTailer {
     try {
       return FeedStream.open(
           servers,
-          new FeederId(options.source(), options.feeder(), epoch),
+          guard.feederId(epoch),
           FeedOptions.DEFAULT
               .asService()
               .withGiveUpAfter(NO_DEADLINE)

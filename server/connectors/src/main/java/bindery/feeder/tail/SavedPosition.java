@@ -24,6 +24,7 @@ import java.util.zip.CRC32;
  * device, inode            the file that was read last
  * offset, line             the position in that file
  * row-bytes, row-crc32     the last row, including its line feed
+ * session                  the last session; files up to 0.5.0 lack it, which reads as 0
  * crc32                    checksum of all preceding lines
  * }</pre>
  *
@@ -34,6 +35,7 @@ import java.util.zip.CRC32;
 record SavedPosition(
     Owner owner,
     long epoch,
+    long session,
     long sequence,
     ByteString incarnation,
     boolean isSwept,
@@ -84,6 +86,9 @@ record SavedPosition(
     for (int i = 0; i < values.size(); i++) {
       text.append(NAMES.get(i)).append(' ').append(values.get(i)).append('\n');
     }
+    if (session != 0) {
+      text.append("session ").append(session).append('\n');
+    }
     return text + "crc32 " + checksum(text.toString()) + "\n";
   }
 
@@ -132,6 +137,7 @@ record SavedPosition(
     return new SavedPosition(
         new Owner(value(values, "source"), value(values, "feeder"), value(values, "file")),
         Long.parseLong(value(values, "epoch")),
+        Long.parseLong(values.getOrDefault("session", "0")),
         Long.parseLong(value(values, "sequence")),
         ByteString.copyFrom(HEX.parseHex(value(values, "incarnation"))),
         Boolean.parseBoolean(value(values, "swept")),

@@ -74,6 +74,8 @@ final class TailerSession {
   private long savedNanos = System.nanoTime() - SAVE_INTERVAL_NANOS;
   private AckedProgress saved = AckedProgress.NONE;
   private boolean isSavedClean;
+  private long savedSession;
+  private long attemptedSession; // the session at the last attempt to save
 
   private enum Phase {
     /** Reading the rows that existed when the resync began. */
@@ -148,6 +150,7 @@ final class TailerSession {
       isSwept = from.isSwept();
       rejectedBefore = tracker.counts().rejected();
       enter(Phase.TAILING);
+      save();
       reporter.accept("resuming from " + from.position() + " without a resync");
     } catch (GapException | IOException e) {
       onGap(e);
@@ -200,6 +203,7 @@ final class TailerSession {
     // reset when a resync finishes
     resyncDelay =
         resyncDelay.isZero() ? RESYNC_DELAY_MIN : Backoff.longer(resyncDelay, RESYNC_DELAY_MAX);
+    var unused = state.takeResyncRequest(); // this resync fulfills it
     long initialBytes;
     try {
       LeaseJournal.Tail opened = journal.open();
@@ -427,7 +431,9 @@ final class TailerSession {
   }
 
   private void saveIfDue() {
-    if (System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS) {
+    // After a restart, a session that was not saved would look like another program's.
+    if (System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS
+        || stream.opened().getSession() != attemptedSession) {
       save();
     }
   }
@@ -435,12 +441,16 @@ final class TailerSession {
   // Saves only acknowledged progress, and not during a resync, which a restart must repeat.
   private void save() {
     AckedProgress acked = tracker.acked();
+    long session = stream.opened().getSession();
+    attemptedSession = session;
     if (positionFile.isEmpty() || phase != Phase.TAILING || acked.position().isEmpty()) {
       return;
     }
     boolean isClean =
         isSwept && tracker.counts().rejected() == rejectedBefore && !tracker.isAwaitingOutcome();
-    if (acked.position().equals(saved.position()) && isClean == isSavedClean) {
+    if (acked.position().equals(saved.position())
+        && isClean == isSavedClean
+        && session == savedSession) {
       return;
     }
     savedNanos = System.nanoTime();
@@ -451,11 +461,13 @@ final class TailerSession {
               new SavedPosition(
                   options.positionOwner(),
                   epoch,
+                  session,
                   acked.sequence(),
                   stream.opened().getIncarnation(),
                   isClean,
                   acked.position().get()));
       saved = acked;
+      savedSession = session;
       isSavedClean = isClean;
     } catch (IOException e) {
       if (saveWarnings.admits()) {

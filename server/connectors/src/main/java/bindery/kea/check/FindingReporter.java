@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
 import bindery.base.DaemonThreads;
+import bindery.feeder.FeederNameGuard;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class FindingReporter implements AutoCloseable {
   // Confined to the scheduler's thread.
   private List<Finding> findings = List.of();
   private Consumer<List<Finding>> changeListener = unused -> {};
+  private BooleanSupplier mayReport = () -> true;
   private long dueNanos = System.nanoTime();
 
   /** Creates a reporter without starting it. The caller closes the servers. */
@@ -47,6 +50,11 @@ public final class FindingReporter implements AutoCloseable {
   /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
   public void onChange(Consumer<List<Finding>> listener) {
     changeListener = listener;
+  }
+
+  /** Only logs the findings while the feeder waits for its name. Call it before {@link #start}. */
+  public void guardWith(FeederNameGuard guard) {
+    mayReport = guard::holdsName;
   }
 
   public void start() {
@@ -64,7 +72,7 @@ public final class FindingReporter implements AutoCloseable {
         findings = next;
         dueNanos = System.nanoTime();
       }
-      if (System.nanoTime() - dueNanos >= 0) {
+      if (System.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
         report();
       }
     } catch (InterruptedException e) {

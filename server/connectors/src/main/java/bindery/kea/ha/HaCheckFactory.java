@@ -29,6 +29,7 @@ public final class HaCheckFactory {
     FindingReporter reporter =
         new FindingReporter(checker, servers, options.source(), options.feeder());
     reporter.onChange(connector::onFindings);
+    reporter.guardWith(connector.guard());
     return reporter;
   }
 }

@@ -2,9 +2,12 @@ package bindery.kea.ha;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederNameGuard;
+import bindery.feeder.SourceWatcher;
 import bindery.feeder.SweepCount;
 import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
@@ -71,6 +74,7 @@ public final class HaConnector implements AutoCloseable {
   private static final int QUEUED_BYTES_MAX = 24 << 20;
 
   private final HaFeed feed;
+  private final FeederNameGuard guard;
   private final HaMaintenanceLoop maintenanceLoop;
   private final LinkSyncThread linkSync;
   private final HaEndpoint endpoint;
@@ -79,10 +83,12 @@ public final class HaConnector implements AutoCloseable {
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
+      FeederNameGuard guard,
       HaMaintenanceLoop maintenanceLoop,
       LinkSyncThread linkSync,
       HaEndpoint endpoint,
@@ -91,6 +97,7 @@ public final class HaConnector implements AutoCloseable {
       UnreportedLeaseDetector unreported,
       ReconciliationReporter reporter) {
     this.feed = feed;
+    this.guard = guard;
     this.maintenanceLoop = maintenanceLoop;
     this.linkSync = linkSync;
     this.endpoint = endpoint;
@@ -141,7 +148,15 @@ public final class HaConnector implements AutoCloseable {
     CommitWaitPolicy commitWait = context.commitWait();
     KeaLinkSync links = createLinkSync(options, config, adminServers);
     links.onBackupAck(commitWait::update);
-    LinkSyncThread linkSync = new LinkSyncThread(links);
+    FeederChecker checker = FeederChecker.of(adminServers, CALL_TIMEOUT);
+    FeederNameGuard guard =
+        new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
+    links.guardWith(guard);
+    // Unlike a request, a gap keeps the pauses between reconciliations, which protect Kea.
+    SourceWatcher watcher =
+        new SourceWatcher(
+            checker, guard, () -> gaps.open(SourceWatcher.IMPORTED), links::onLinksChanged);
+    LinkSyncThread linkSync = new LinkSyncThread(links, watcher);
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
             .asService()
@@ -154,6 +169,7 @@ public final class HaConnector implements AutoCloseable {
             servers,
             options,
             feedOptions,
+            guard,
             gaps,
             context.arrivalDelay(),
             commitWait,
@@ -185,7 +201,7 @@ public final class HaConnector implements AutoCloseable {
       throw e;
     }
     gaps.openAtStart();
-    if (feed.isLagging()) {
+    if (feed.isLagging() && !guard.isWaiting()) {
       LOG.warn(
           "event=kea_cluster_unreachable cannot open a feed session on any of {} yet; retrying."
               + " Kea's updates are still acknowledged and will be reconciled later",
@@ -194,7 +210,19 @@ public final class HaConnector implements AutoCloseable {
     maintenanceLoop.start();
     linkSync.start();
     return new HaConnector(
-        feed, maintenanceLoop, linkSync, endpoint, registry, gaps, engine.unreported(), reporter);
+        feed,
+        guard,
+        maintenanceLoop,
+        linkSync,
+        endpoint,
+        registry,
+        gaps,
+        engine.unreported(),
+        reporter);
+  }
+
+  FeederNameGuard guard() {
+    return guard;
   }
 
   KeaLinkSync links() {
@@ -239,8 +267,14 @@ public final class HaConnector implements AutoCloseable {
     unreported.setSuspected(findings.stream().anyMatch(Finding::getMissesUpdates));
   }
 
-  /** Starts a reconciliation as soon as possible, without waiting for it. Thread-safe. */
+  /**
+   * Starts a reconciliation as soon as possible, without waiting for it. A connector that waits for
+   * its name may take over instead. Thread-safe.
+   */
   public void requestReconciliation() {
+    if (guard.reload()) {
+      return;
+    }
     LOG.info(
         "event=kea_reconcile_requested a reconciliation was requested; it starts once Kea and the"
             + " cluster respond");

@@ -1,20 +1,23 @@
 package bindery.kea.ha;
 
+import bindery.feeder.SourceWatcher;
 import bindery.kea.link.KeaLinkSync;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs {@link KeaLinkSync} periodically on a background thread. */
+/** Runs {@link SourceWatcher} and {@link KeaLinkSync} periodically on a background thread. */
 final class LinkSyncThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSyncThread.class);
   private static final long POLL_MILLIS = 5_000;
   private static final long RETRY_MILLIS = 1_000;
 
   private final KeaLinkSync linkSync;
+  private final SourceWatcher watcher;
   private final Thread thread;
   private volatile boolean isDone;
 
-  LinkSyncThread(KeaLinkSync linkSync) {
+  LinkSyncThread(KeaLinkSync linkSync, SourceWatcher watcher) {
+    this.watcher = watcher;
     this.linkSync = linkSync;
     thread = new Thread(this::run, "kea-links");
     thread.setDaemon(true);
@@ -45,6 +48,7 @@ final class LinkSyncThread implements AutoCloseable {
         boolean isCompleted = poll();
         isDone |= isCompleted && !linkSync.isReimportRequested();
         Thread.sleep(isCompleted ? POLL_MILLIS : RETRY_MILLIS);
+        var unused = watcher.poll();
       }
     } catch (InterruptedException e) {
       LOG.debug("event=kea_links_over stopped importing links from Kea's configuration");

@@ -1,12 +1,14 @@
 package bindery.kea.link;
 
 import bindery.apiclient.ApiException;
+import bindery.feeder.FeederNameGuard;
 import bindery.kea.config.BackupAck;
 import bindery.kea.config.KeaConfig;
 import bindery.kea.config.KeaConfigLinks;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaConfigReader;
 import bindery.kea.config.KeaConfigState;
+import bindery.kea.config.KeaLink;
 import bindery.kea.config.KeaRefusedException;
 import bindery.kea.config.KeaRequirement;
 import bindery.model.Backoff;
@@ -25,10 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls a Kea configuration and imports its links into the cluster whenever the content changes. An
- * unreadable configuration is logged. A refused link is retried with exponential backoff. A removal
- * that waits for leases to end is retried every minute. Invalid subnets are logged once and the
- * rest is imported. Not thread-safe.
+ * Polls a Kea configuration and imports its links into the cluster whenever the content changes. It
+ * also restores the links that are deleted from the cluster. An unreadable configuration is logged.
+ * A refused link is retried with exponential backoff. A removal that waits for leases to end is
+ * retried every minute. Invalid subnets are logged once and the rest is imported. Not thread-safe.
  */
 public final class KeaLinkSync {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLinkSync.class);
@@ -41,6 +43,8 @@ public final class KeaLinkSync {
   private final LinkImporter importer;
   private final Consumer<String> reporter;
   private final LongSupplier nanoClock;
+  private final DeletedLinkFinder deletedLinks = new DeletedLinkFinder();
+  private Optional<FeederNameGuard> guard = Optional.empty();
   private Consumer<BackupAck> backupAckListener = unused -> {};
   private Optional<KeaConfig> imported = Optional.empty();
   private String lastReadError = "";
@@ -77,6 +81,18 @@ public final class KeaLinkSync {
    */
   public void onBackupAck(Consumer<BackupAck> listener) {
     backupAckListener = listener;
+  }
+
+  /**
+   * Imports nothing while another program uses the feeder's name. Call it before the first poll.
+   */
+  public void guardWith(FeederNameGuard nameGuard) {
+    guard = Optional.of(nameGuard);
+  }
+
+  /** Makes the next poll restore the links that have none of these subnet ids. Thread-safe. */
+  public void onLinksChanged(List<Long> subnetIds) {
+    deletedLinks.onLinksChanged(subnetIds);
   }
 
   /** Forces an import on the next poll, even if the configuration is unchanged. Thread-safe. */
@@ -117,8 +133,8 @@ public final class KeaLinkSync {
   /**
    * Imports the configuration if it has changed.
    *
-   * @return false if the cluster is unreachable or Kea is not running, so the caller should retry
-   *     soon
+   * @return false if the cluster is unreachable, Kea is not running or the feeder waits for its
+   *     name, so the caller should retry soon
    */
   public boolean poll() throws InterruptedException {
     if (isReimportRequested) {
@@ -135,12 +151,19 @@ public final class KeaLinkSync {
     boolean isRetryDue =
         !(lastError.isEmpty() && refusedLinks.isEmpty() && keptLinks.isEmpty())
             && nanoClock.getAsLong() - lastFailureNanos >= retryDelay.toNanos();
-    if (state.config().isEmpty() || (state.config().equals(imported) && !isRetryDue)) {
+    if (state.config().isEmpty()) {
       return true;
     }
-    imported = state.config();
     try {
-      importLinks(state.config().get());
+      if (guard.isPresent() && !guard.get().mayWrite()) {
+        return false;
+      }
+      if (state.config().equals(imported) && !isRetryDue) {
+        restoreDeletedLinks(state.config().get());
+      } else {
+        imported = state.config();
+        importLinks(state.config().get());
+      }
       return true;
     } catch (ApiException e) {
       LOG.debug("cannot import links yet: {}", e.getMessage());
@@ -157,11 +180,34 @@ public final class KeaLinkSync {
     }
   }
 
+  // Only adds, so that the feeders of two servers with different subnets cannot undo each other.
+  private void restoreDeletedLinks(KeaConfig config) throws ApiException, InterruptedException {
+    List<KeaLink> deleted =
+        deletedLinks.takeDeleted(() -> withoutRefused(KeaConfigReader.read(config, source)));
+    if (deleted.isEmpty()) {
+      return;
+    }
+    LinkImporter.Result result = importer.apply(deleted, false, source);
+    if (result.hasChanges()) {
+      LOG.warn(
+          "event=links_restored restored deleted links that Kea's configuration still has: {}; to delete a link permanently, first remove its subnets from Kea",
+          abbreviate(deleted.stream().map(KeaLink::name).toList(), ", "));
+    }
+    if (!result.refused().isEmpty()) {
+      imported = Optional.empty(); // a full import reports the refusals, and retries them
+    }
+  }
+
+  private List<KeaLink> withoutRefused(KeaConfigLinks parsed) {
+    return parsed.links().stream().filter(link -> !refusedLinks.contains(link.name())).toList();
+  }
+
   private void importLinks(KeaConfig config) throws ApiException, InterruptedException {
     KeaConfigLinks parsed = KeaConfigReader.read(config, source);
     LinkImporter.Result result = importer.apply(parsed, source);
     logProblems(parsed, config.origin());
     boolean isSameRefusals = logRefusedLinks(result.refused());
+    deletedLinks.onImported(withoutRefused(parsed));
     refusal =
         result.refused().stream()
             .filter(link -> !link.isDeletion())

@@ -166,7 +166,8 @@ public final class LinkImporter {
     return apply(links, true, source);
   }
 
-  private Result apply(List<KeaLink> links, boolean isComplete, String source)
+  /** Removes nothing unless {@code isComplete} says that these are all links of the server. */
+  Result apply(List<KeaLink> links, boolean isComplete, String source)
       throws ApiException, InterruptedException {
     ImportRun run = new ImportRun(links, isComplete, source);
     run.replan();

@@ -29,6 +29,7 @@ final class PositionFileTest {
     return new SavedPosition(
         OWNER,
         1_788_000_000_123L,
+        12,
         77,
         ByteString.copyFromUtf8("0123456789abcdef"),
         true,

@@ -8,6 +8,7 @@ import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
+import bindery.feeder.FeederNameGuard;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
@@ -56,6 +57,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final ServerList servers;
   private final HaOptions options;
   private final FeedOptions feedOptions;
+  private final FeederNameGuard guard;
   private final GapTracker gaps;
   private final ArrivalDelay arrivalDelay;
   private final CommitWaitPolicy commitWait;
@@ -65,40 +67,52 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, new DaemonThreads("kea-ha-timer"));
 
-  @GuardedBy("this") private @Nullable FeedStream stream;
+  @GuardedBy("this")
+  private @Nullable FeedStream stream;
 
-  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this") private long generation;
+  @GuardedBy("this")
+  private long generation;
 
-  @GuardedBy("this") private int syncItemsInFlight;
+  @GuardedBy("this")
+  private int syncItemsInFlight;
 
-  @GuardedBy("this") private boolean isLagging;
+  @GuardedBy("this")
+  private boolean isLagging;
 
-  @GuardedBy("this") private long laggingThrough;
+  @GuardedBy("this")
+  private long laggingThrough;
 
-  @GuardedBy("this") private long revision;
+  @GuardedBy("this")
+  private long revision;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   // Accessed only by the stream thread.
   private long epoch;
+  private boolean wasOpen; // whether the last stream had a session
 
   /**
    * Creates the feed without starting it.
    *
    * @param arrivalDelay the part of the lag that lies before this feed
-   * @param onRestored called when the cluster has lost its data
-   * @param onFatalError called once if this feeder is fenced or refused
+   * @param onRestored called when the cluster has lost its data, or another feeder may have
+   *     overwritten it
+   * @param onFatalError called once if this feeder is refused, or fenced by an older node
    */
   public HaFeed(
       ServerList servers,
       HaOptions options,
       FeedOptions feedOptions,
+      FeederNameGuard guard,
       GapTracker gaps,
       ArrivalDelay arrivalDelay,
       CommitWaitPolicy commitWait,
@@ -107,6 +121,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     this.servers = servers;
     this.options = options;
     this.feedOptions = feedOptions.withGiveUpAfter(NO_DEADLINE);
+    this.guard = guard;
     this.gaps = gaps;
     this.arrivalDelay = arrivalDelay;
     this.commitWait = commitWait;
@@ -172,19 +187,22 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
+  @GuardedBy("this")
+  private void markUnacknowledged(Duration timeout) {
     markLagging(
         "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
-  @GuardedBy("this") private void markLagging(String reason) {
+  @GuardedBy("this")
+  private void markLagging(String reason) {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
   }
 
-  @GuardedBy("this") private long queueAgeMillis() {
+  @GuardedBy("this")
+  private long queueAgeMillis() {
     return stream == null ? 0 : stream.oldestAgeMillis();
   }
 
@@ -194,7 +212,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this")
+  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -278,7 +297,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this") private void sendProbes() {
+  @GuardedBy("this")
+  private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -290,7 +310,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this")
+  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation");
@@ -333,7 +354,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     try {
       while (!isClosed()) {
         try {
-          runStream();
+          runStreamOrAwaitName();
         } catch (ApiException e) {
           if (e.kind() == ApiException.Kind.FENCED || e.kind() == ApiException.Kind.REFUSED) {
             onFatalError.accept(e);
@@ -355,14 +376,28 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
+  private void runStreamOrAwaitName() throws ApiException, InterruptedException {
+    try {
+      runStream();
+    } catch (ApiException e) {
+      guard.awaitName(e, wasOpen);
+      if (guard.consumeTakeover()) {
+        onRestored.run();
+      }
+    }
+  }
+
   private void runStream() throws ApiException, InterruptedException {
-    epoch = gaps.nextEpoch(epoch);
-    FeederId id = new FeederId(options.source(), options.feeder(), epoch);
+    wasOpen = false;
+    epoch = gaps.nextEpoch(Math.max(epoch, guard.storedEpoch()));
+    FeederId id = guard.feederId(epoch);
     long streamGeneration = nextGeneration();
     try (FeedStream opened =
         FeedStream.open(servers, id, feedOptions, items -> onCommitted(streamGeneration, items))) {
       LOG.info(
           "event=kea_feed_opened opened a feed session as {} on {}", id, servers.currentAddress());
+      wasOpen = true;
+      guard.onOpened();
       opened.reportLag(arrivalDelay::millis);
       opened.paceBatches(commitWait::waitsForCommit);
       synchronized (this) {

@@ -1,6 +1,7 @@
 package bindery.kea.ha.state;
 
 import bindery.metric.CallbackMetrics;
+import bindery.metric.LogMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -37,6 +38,7 @@ public final class HaMetrics {
 
   public HaMetrics(PrometheusRegistry registry) {
     this.registry = registry;
+    LogMetrics.register(new CallbackMetrics(registry, "bindery_kea_"));
     requests = counter(REQUESTS, "Requests received from Kea, by command.", "command");
     leases =
         counter(

@@ -1,0 +1,223 @@
+package bindery.feeder;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiException.Kind;
+import bindery.apiclient.FeederChecker;
+import bindery.model.LineLimit;
+import bindery.v1.CheckFeederRequest;
+import bindery.v1.CheckFeederResponse;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a long-running feeder wait while another program uses its name, as when a copy of its host
+ * has booted. {@link TakeoverPolicy} decides for how long.
+ *
+ * <p>The node refuses the session itself. The link import can precede the session, so it asks
+ * {@link #mayWrite}. Thread-safe; no lock is held during a call to the cluster.
+ */
+public final class FeederNameGuard {
+  private static final Logger LOG = LoggerFactory.getLogger(FeederNameGuard.class);
+  private static final SecureRandom RANDOM = new SecureRandom();
+  private static final long POLL_MILLIS = 500;
+
+  private final LineLimit failureLogLimit =
+      new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private final FeederChecker cluster;
+  private final String source;
+  private final String feeder;
+  private final LongSupplier nanoClock;
+
+  @GuardedBy("this")
+  private long instance = newInstance();
+
+  // Null while the name is this feeder's.
+  @GuardedBy("this")
+  private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
+
+  @GuardedBy("this")
+  private long storedEpoch;
+
+  @GuardedBy("this")
+  private boolean hasTakenOver;
+
+  @GuardedBy("this")
+  private boolean isUnsupported;
+
+  @GuardedBy("this")
+  private boolean wasRefused;
+
+  public FeederNameGuard(
+      FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {
+    this.cluster = cluster;
+    this.source = source;
+    this.feeder = feeder;
+    this.nanoClock = nanoClock;
+  }
+
+  private static long newInstance() {
+    return RANDOM.nextLong() | 1;
+  }
+
+  /** Returns the identity with which to open a session. */
+  public synchronized FeederId feederId(long epoch) {
+    return new FeederId(source, feeder, epoch, instance);
+  }
+
+  /**
+   * Returns the cluster's epoch of this feeder at the last check, which a new epoch must exceed.
+   */
+  public synchronized long storedEpoch() {
+    return storedEpoch;
+  }
+
+  public synchronized void onOpened() {
+    policy = null;
+  }
+
+  public synchronized boolean holdsName() {
+    return policy == null;
+  }
+
+  /** Returns whether another session is known to keep this feeder from feeding. */
+  public synchronized boolean isWaiting() {
+    return policy != null && (wasRefused || policy.hasRival());
+  }
+
+  /** Returns true once after each takeover from a rival, whose changes a resync must replace. */
+  public synchronized boolean consumeTakeover() {
+    boolean result = hasTakenOver;
+    hasTakenOver = false;
+    return result;
+  }
+
+  /** Lets a feeder that waits for a rival take over once that has stopped; false if it has none. */
+  public synchronized boolean reload() {
+    if (policy == null || !policy.hasRival()) {
+      return false;
+    }
+    LOG.info(
+        "event=feeder_reloaded this feeder takes over if the other program with its name has stopped, or stops within a minute");
+    policy.onReload(nanoClock.getAsLong());
+    return true;
+  }
+
+  /** Returns whether the name is this feeder's. Until it is, each call asks the cluster. */
+  public boolean mayWrite() throws ApiException, InterruptedException {
+    if (holdsName()) {
+      return true;
+    }
+    try {
+      onChecked(cluster.check(request().build()));
+    } catch (ApiException e) {
+      onCheckFailed(e);
+    }
+    return holdsName();
+  }
+
+  synchronized CheckFeederRequest.Builder request() {
+    return CheckFeederRequest.newBuilder()
+        .setSource(source)
+        .setFeeder(feeder)
+        .setInstance(instance)
+        .setWaiting(policy != null && policy.hasRival())
+        .setNeedsReload(policy != null && policy.needsReload());
+  }
+
+  private synchronized void onChecked(CheckFeederResponse other) {
+    TakeoverPolicy current = policy;
+    if (current == null) {
+      return;
+    }
+    storedEpoch = other.getEpoch();
+    boolean hadRival = current.hasRival();
+    boolean neededReload = current.needsReload();
+    String address = other.getAddress().isEmpty() ? "an unknown address" : other.getAddress();
+    if (other.getInstance() == instance || current.mayTakeOver(other, nanoClock.getAsLong())) {
+      policy = null;
+      if (hadRival) {
+        hasTakenOver = true;
+        LOG.info(
+            "event=feeder_takes_over the other program with this feeder's name has stopped; running a full resync");
+      }
+    } else if (current.hasRival() && !hadRival) {
+      LOG.warn(
+          "event=feeder_name_in_use another program at {} uses the name of feeder {} of source {}; this feeder sends nothing until it has stopped; stop the wrong one, or give each its own name",
+          address,
+          feeder,
+          source);
+    } else if (current.needsReload() && !neededReload) {
+      LOG.warn(
+          "event=feeder_needs_reload the program at {} has used this feeder's name for over a minute, so this feeder will not take over by itself; if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP)",
+          address);
+    }
+  }
+
+  private synchronized void onCheckFailed(ApiException failure) throws ApiException {
+    if (policy == null) {
+      return;
+    }
+    if (failure.kind() != Kind.REFUSED || failure.isUnauthenticated() || policy.hasRival()) {
+      policy.onCheckFailed(nanoClock.getAsLong());
+      throw failure;
+    }
+    // An older node cannot tell. Any other refusal is reported by the write that follows.
+    isUnsupported = true;
+    policy = null;
+  }
+
+  /**
+   * Blocks until a fenced feeder may open another session, however long that takes.
+   *
+   * @param wasOpen whether the failed stream had a session
+   * @throws ApiException the given failure, if no other session caused it, no higher epoch exists,
+   *     or the node is too old to say whether that session is open
+   */
+  public void awaitName(ApiException failure, boolean wasOpen)
+      throws ApiException, InterruptedException {
+    if (failure.kind() != Kind.FENCED
+        || !(wasOpen
+            || SessionErrors.isNameInUse(failure)
+            || SessionErrors.hasHeldEpoch(failure))) {
+      throw failure;
+    }
+    beginWait(wasOpen);
+    while (!holdsName()) {
+      Thread.sleep(POLL_MILLIS);
+      try {
+        var unused = mayWrite();
+      } catch (ApiException e) {
+        logCheckFailure(e);
+      }
+    }
+    synchronized (this) {
+      if (storedEpoch == Long.MAX_VALUE || (isUnsupported && !SessionErrors.isNameInUse(failure))) {
+        throw failure;
+      }
+    }
+  }
+
+  private void logCheckFailure(ApiException failure) {
+    if (failureLogLimit.admits()) {
+      LOG.warn(
+          "event=feed_tried_again cannot check whether another program still uses this feeder's name, retrying: {}",
+          failure.getMessage());
+    }
+  }
+
+  private synchronized void beginWait(boolean wasDisplaced) {
+    wasRefused = true;
+    isUnsupported = false;
+    if (policy == null) {
+      policy = new TakeoverPolicy(wasDisplaced);
+    }
+    if (wasDisplaced) {
+      instance = newInstance(); // a clone of the running VM has the old one
+    }
+  }
+}

@@ -1,0 +1,259 @@
+package bindery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.apiclient.FeederChecker;
+import bindery.apiclient.ServerList;
+import bindery.cli.CommandRun;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.FeedStream;
+import bindery.feeder.FeederId;
+import bindery.feeder.tail.LeaseFileTailer;
+import bindery.feeder.tail.TailerOptions;
+import bindery.kea.KeaTailerFactory;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.csv.KeaCsvRows;
+import bindery.model.HostPort;
+import bindery.tls.CapturedLog;
+import bindery.v1.CheckFeederRequest;
+import bindery.v1.CheckFeederResponse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests on a real node that a running feeder keeps its source right. Each test has its own source.
+ */
+final class RunningFeederTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final AtomicInteger NETWORKS = new AtomicInteger();
+  private static SingleNodeCluster node;
+  private static ServerList servers;
+
+  private final int network = NETWORKS.incrementAndGet();
+  private final String source = "s" + network;
+  private final List<Feeder> feeders = new ArrayList<>();
+
+  @TempDir private Path directory = Path.of("");
+
+  @BeforeAll
+  static void start(@TempDir Path data) throws Exception {
+    node = SingleNodeCluster.start(data);
+    servers = new ServerList(List.of(HostPort.parse(node.apiAddress())));
+  }
+
+  @AfterEach
+  void stopFeeders() throws Exception {
+    for (Feeder feeder : feeders) {
+      feeder.stop();
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    servers.close();
+    node.close();
+  }
+
+  /** Follows a lease file on its own thread. */
+  private final class Feeder {
+    final List<String> output = new CopyOnWriteArrayList<>();
+    final LeaseFileTailer tailer;
+    final FutureTask<Boolean> run;
+
+    Feeder(String name, Path leases, int subnet) throws IOException {
+      Path config =
+          Files.writeString(
+              Path.of(leases + ".conf"),
+              "{\"Dhcp6\": {\"subnet6\": [{\"id\": %2$d, \"subnet\": \"2001:db8:%1$d:%2$d::/64\"}]}}"
+                  .formatted(network, subnet));
+      tailer =
+          KeaTailerFactory.create(
+              new TailerOptions(
+                  source,
+                  name,
+                  leases,
+                  true,
+                  Duration.ofMillis(50),
+                  Optional.of(Path.of(leases + ".position")),
+                  TIMEOUT),
+              new KeaConfigMonitor(
+                  Optional.empty(), Optional.of(config), List.of(), Map.of(), System::nanoTime),
+              false,
+              servers,
+              servers,
+              output::add,
+              links -> {});
+      run =
+          new FutureTask<>(
+              () -> {
+                tailer.run();
+                return true;
+              });
+      feeders.add(this);
+      new Thread(run, "feeder").start();
+    }
+
+    Feeder awaitOutput(String start, int times) {
+      eventually(
+          () ->
+              assertThat(output)
+                  .filteredOn(line -> line.startsWith(start))
+                  .hasSizeGreaterThanOrEqualTo(times));
+      return this;
+    }
+
+    void stop() throws Exception {
+      tailer.stop();
+      assertThat(run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+    }
+  }
+
+  private static void eventually(ThrowingRunnable assertion) {
+    await().atMost(TIMEOUT).pollInterval(Duration.ofMillis(250)).untilAsserted(assertion);
+  }
+
+  private Path leaseFile(String name, int leases) {
+    String row =
+        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:0%1$d:0%2$d,2000000000,3764000000,1,1,0,1,128,0,0,,,0,,1,0,0";
+    return KeaCsvRows.write(
+        directory.resolve(name),
+        IntStream.rangeClosed(1, leases)
+            .mapToObj(client -> row.formatted(network, client))
+            .toArray(String[]::new));
+  }
+
+  private static CommandRun answer(String answer, String command) {
+    return CommandRun.answering(answer, (command + " --server " + node.apiAddress()).split(" "));
+  }
+
+  private static String succeed(String command) {
+    CommandRun run = answer("", command);
+    assertThat(run.exit()).as(run.err()).isZero();
+    return run.out() + run.err();
+  }
+
+  private void awaitLeasesOnLink(int count) {
+    String prefix = "2001:db8:" + network + ":1::";
+    eventually(
+        () -> {
+          CommandRun run =
+              CommandRun.of("query", "link", prefix + "ff", "--server", node.leasequeryAddress());
+          assertThat(run.out() + run.err()).contains(count + " bindings");
+        });
+  }
+
+  private FeedStream open(long epoch, long instance) throws Exception {
+    return FeedStream.open(
+        servers,
+        new FeederId(source, "live", epoch, instance),
+        FeedOptions.DEFAULT.asService(),
+        acked -> {});
+  }
+
+  private CheckFeederResponse check() throws Exception {
+    return FeederChecker.of(servers, TIMEOUT)
+        .check(CheckFeederRequest.newBuilder().setSource(source).setFeeder("live").build());
+  }
+
+  @Test
+  void secondFeeder_writesNothingUntilTheFirstHasStopped() throws Exception {
+    Feeder first = new Feeder("live", leaseFile("first", 3), 1).awaitOutput("resynced", 1);
+    long session = check().getSession();
+    Feeder second = new Feeder("live", leaseFile("second", 2), 2);
+
+    await().atMost(TIMEOUT).until(second.tailer.guard()::isWaiting);
+    assertThat(check().getSession()).isEqualTo(session);
+    assertThat(succeed("link list")).doesNotContain(source + "/2");
+
+    first.stop();
+    second.awaitOutput("resynced", 1);
+    awaitLeasesOnLink(2);
+    assertThat(succeed("link list")).contains(source + "/2");
+  }
+
+  @Test
+  void open_displacesOnlyItsOwnInstance_orAnyWithoutOne() throws Exception {
+    try (FeedStream first = open(1, 11);
+        FeedStream failedOver = open(1, 11)) {
+      assertThat(failedOver.opened().getPrevious().getSession())
+          .isEqualTo(first.opened().getSession());
+      assertThatThrownBy(() -> open(2, 22)).hasMessageContaining("another program at 127.");
+      try (FeedStream released = open(2, 0)) {
+        assertThat(check().getSession()).isEqualTo(released.opened().getSession());
+      }
+    }
+  }
+
+  @Test
+  void restart_resyncsOnlyAfterAForeignSessionOrAnImport() throws Exception {
+    Path leases = leaseFile("leases", 3);
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    for (int i = 0; i < 2; i++) {
+      Feeder resumed = new Feeder("live", leases, 1).awaitOutput("resuming", 1);
+      resumed.stop();
+      assertThat(resumed.output).last().asString().endsWith("resyncs 0");
+    }
+
+    long epoch = check().getEpoch();
+    open(epoch, 0).close(); // as a copy of the position file would
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    assertThat(check().getEpoch()).isGreaterThan(epoch);
+
+    succeed("feed kea-csv --yes --source " + source + " " + leaseFile("old", 2));
+    awaitLeasesOnLink(2);
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1);
+    awaitLeasesOnLink(3);
+  }
+
+  @Test
+  void importAndDeletions_areUndone() throws Exception {
+    Feeder feeder = new Feeder("live", leaseFile("leases", 3), 1).awaitOutput("resynced", 1);
+    String importOld = "feed kea-csv --source " + source + " " + leaseFile("old", 2);
+    eventually(
+        () ->
+            assertThat(succeed("source list").lines())
+                .anyMatch(line -> line.contains(source) && line.contains("127.")));
+    CommandRun declined = answer("n\n", importOld);
+    assertThat(declined.exit()).isEqualTo(1);
+    assertThat(declined.err()).contains("running feeder: live at 127.", "[y/N]");
+    assertThat(answer("n\n", importOld + " --add --feeder live").err())
+        .contains("interrupts the feeder");
+
+    succeed(importOld + " --add");
+    new Feeder("partner", leaseFile("partner", 3), 1).awaitOutput("resynced", 1).stop();
+    assertThat(check().getImportGeneration()).isZero();
+
+    assertThat(answer("y\n", importOld).exit()).isZero();
+    succeed("link delete --yes " + source + "/1");
+    feeder.awaitOutput("resynced", 2).awaitOutput("link new", 2);
+    awaitLeasesOnLink(3);
+
+    try (CapturedLog log = new CapturedLog(LeaseFileTailer.class)) {
+      succeed("source remove --yes " + source);
+      feeder.awaitOutput("resynced", 3);
+      assertThat(String.join("\n", log.lines()))
+          .contains("event=source_removed")
+          .doesNotContain("cluster_restored");
+    }
+    awaitLeasesOnLink(3);
+  }
+}
