@@ -40,6 +40,9 @@ public final class RouteService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteService.class);
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  // Each update of the kernel starts an ip process, so a stream of small answers is collected.
+  private static final long UPDATE_INTERVAL_NANOS_MIN = TimeUnit.MILLISECONDS.toNanos(50);
+
   private final RouteOptions options;
   private final InterfaceMonitor interfaces;
   private final RoutePlan plan;
@@ -120,6 +123,7 @@ public final class RouteService implements AutoCloseable {
     int recoveries = 0;
     long deadline = 0;
     while (!querying.isDone() && !probing.isDone()) {
+      long nextUpdateNanos = System.nanoTime() + UPDATE_INTERVAL_NANOS_MIN;
       int seen = delegations.recoveries();
       if (seen != recoveries) {
         recoveries = seen;
@@ -150,6 +154,7 @@ public final class RouteService implements AutoCloseable {
       }
       long waitNanos = seen != reported && !isComplete ? deadline - System.nanoTime() : TICK_NANOS;
       if (changed.tryAcquire(Math.min(waitNanos, TICK_NANOS), TimeUnit.NANOSECONDS)) {
+        TimeUnit.NANOSECONDS.sleep(nextUpdateNanos - System.nanoTime());
         changed.drainPermits();
       }
     }
