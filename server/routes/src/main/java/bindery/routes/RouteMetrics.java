@@ -1,6 +1,7 @@
 package bindery.routes;
 
 import bindery.metric.CallbackMetrics;
+import bindery.metric.LogMetrics;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.function.BooleanSupplier;
 import java.util.function.DoubleSupplier;
@@ -16,6 +17,7 @@ final class RouteMetrics {
       DoubleSupplier subscribedCount,
       BooleanSupplier isKernelFailing) {
     CallbackMetrics metrics = new CallbackMetrics(registry, "bindery_routes_");
+    LogMetrics.register(metrics);
 
     metrics.gauge(
         "kept",

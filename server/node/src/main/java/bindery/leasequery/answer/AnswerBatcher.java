@@ -1,6 +1,5 @@
 package bindery.leasequery.answer;
 
-import bindery.logging.LogBatch;
 import bindery.query.AdmissionListener;
 import bindery.query.SharedBarrier;
 import bindery.store.ReadPoint;
@@ -13,8 +12,8 @@ import java.util.function.Supplier;
 
 /**
  * Starts the answers to the queries that one connection has read together. They share one read
- * barrier, often with earlier batches. Their first pages share one task on a scan thread, one flush
- * and one write to the log. A longer answer then continues on its own.
+ * barrier, often with earlier batches. Their first pages share one task on a scan thread and one
+ * flush. A longer answer then continues on its own.
  *
  * <p>No query waits for a batch to fill. Confined to the connection's event loop.
  */
@@ -92,7 +91,7 @@ public final class AnswerBatcher {
     List<AnswerPump.StepResult> results =
         pumps.stream().map(pump -> pump.fillNextPage(false)).toList();
     try {
-      channel.eventLoop().execute(() -> LogBatch.run(() -> write(results)));
+      channel.eventLoop().execute(() -> write(results));
     } catch (RejectedExecutionException e) {
       results.forEach(AnswerPump.StepResult::discard);
     }
