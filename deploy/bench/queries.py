@@ -14,6 +14,7 @@ IN_FLIGHT = 32
 REPLY_SECONDS_MAX = 30
 BY_ADDRESS, BY_REMOTE_ID = b"\x01", b"\x05"
 REPLY = 15
+OPTION_REQUEST, BASE_TIME = 6, 100
 
 
 class Queries:
@@ -71,9 +72,10 @@ class UdpQueries(Queries):
 class TcpQueries(Queries):
     """Queries by remote-ID on one connection, as an access node sends them for its lines."""
 
-    def __init__(self, count: int, client_count: int) -> None:
+    def __init__(self, count: int, client_count: int, with_base_time: bool = False) -> None:
         super().__init__(count, client_count)
-        messages = [self.message(index, BY_REMOTE_ID, relay.option(clients.REMOTE_ID, clients.remote_id(client)))
+        request = relay.option(OPTION_REQUEST, struct.pack("!H", BASE_TIME)) if with_base_time else b""
+        messages = [self.message(index, BY_REMOTE_ID, relay.option(clients.REMOTE_ID, clients.remote_id(client)) + request)
                     for index, client in enumerate(self.clients)]
         self.frames = b"".join(struct.pack("!H", len(message)) + message for message in messages)
 
@@ -84,7 +86,7 @@ class TcpQueries(Queries):
             threading.Thread(target=connection.sendall, args=(self.frames,), daemon=True).start()
             while ended < len(self.clients):
                 message = relay.read(stream, int.from_bytes(relay.read(stream, 2)))
-                if message[0] == relay.DONE and len(message) == 4:
+                if message[0] == relay.DONE and (len(message) == 4 or not relay.has_error(message)):
                     ended += 1
                 else:
                     replies.append(message)
