@@ -134,6 +134,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
 
   // Nothing is read from an unlisted peer, so the log line cannot say whether it is a proxy.
   private void rejectUnlisted(SocketChannel channel, Requestor requestor) {
+    serverContext.stats().lastQueries.recordUnlisted(requestor.address());
     serverContext.stats().requestorsRejected.incrementAndGet();
     if (serverContext.logLimiter().admits()) {
       LOG.warn(

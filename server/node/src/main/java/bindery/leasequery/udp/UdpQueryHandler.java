@@ -68,6 +68,7 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
     }
     Optional<RequestorRule> rule = serverContext.admission().rule(from.getAddress());
     if (rule.isEmpty()) {
+      stats.lastQueries.recordUnlisted(from.getAddress());
       drop(UdpDropReason.NOT_LISTED, from, "the sender is not in leasequery.requestors");
       return;
     }
