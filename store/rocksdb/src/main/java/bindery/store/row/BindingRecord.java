@@ -84,8 +84,12 @@ public final class BindingRecord {
 
   /** Adds seconds to the server's times of each lease. The CLT moves with the newest lease. */
   void shiftTimes(ToLongFunction<LeaseRecord> seconds) {
-    List<LeaseRecord> stored = List.copyOf(leases().values());
-    if (!stored.isEmpty()) {
+    boolean isAnyShifted = false;
+    for (LeaseRecord lease : leases.values()) {
+      isAnyShifted |= seconds.applyAsLong(lease) != 0;
+    }
+    if (isAnyShifted) {
+      List<LeaseRecord> stored = List.copyOf(leases.values());
       LeaseRecord newest = Collections.max(stored, Comparator.comparingLong(LeaseRecord::cltt));
       setCltt(cltt() + seconds.applyAsLong(newest));
       stored.forEach(lease -> put(lease.shiftedBy(seconds.applyAsLong(lease))));
