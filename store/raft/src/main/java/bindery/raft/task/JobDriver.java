@@ -46,6 +46,8 @@ public final class JobDriver {
 
   // Accessed only by the thread that set isBusy.
   private long lastJobId;
+  // Newer jobs wait for the next round. A stream of short jobs could otherwise take every turn.
+  private long lastJobIdOfRound;
   private long ticks;
   // For each sweep, the tick at which its count was first seen.
   private final Map<Long, Long> countedAtTick = new HashMap<>();
@@ -118,8 +120,14 @@ public final class JobDriver {
       idleAtIndex = isSweepPaused ? idleAtIndex : applied;
       return Optional.empty();
     }
-    Step next =
-        due.stream().filter(step -> step.getJob() > lastJobId).findFirst().orElse(due.get(0));
+    Optional<Step> inRound =
+        due.stream()
+            .filter(step -> step.getJob() > lastJobId && step.getJob() <= lastJobIdOfRound)
+            .findFirst();
+    if (inRound.isEmpty()) {
+      lastJobIdOfRound = due.get(due.size() - 1).getJob();
+    }
+    Step next = inRound.orElse(due.get(0));
     lastJobId = next.getJob();
     checkedAtTick.replace(lastJobId, ticks);
     return Optional.of(next);

@@ -44,6 +44,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
@@ -265,6 +266,32 @@ public class JobDriverTest {
       assertThat(countSteps(driver, store, 20)).isEqualTo(1);
       try (StoreView view = store.view()) {
         assertThat(view.jobs()).isEmpty();
+      }
+    }
+  }
+
+  @Test
+  void newJobAfterEveryStep_doesNotStarveAnOlderOne(@TempDir Path directory) {
+    try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
+      setLevel(store, BindingStore.LEVEL_SUPPORTED);
+      send(store, 1, resync(1, 1_000));
+      assertThat(apply(store, link("edge").toBuilder()).getLink().getJob()).isPositive();
+      AtomicInteger epoch = new AtomicInteger(1);
+      JobDriver driver =
+          new JobDriver(
+              store,
+              (step, timeout) -> {
+                Result result = apply(store, step.toBuilder());
+                send(store, epoch.incrementAndGet(), resync(1, 0)); // starts a new sweep
+                return CompletableFuture.completedFuture(result);
+              },
+              () -> epoch.get() < 20,
+              Runnable::run);
+
+      driver.tick();
+
+      try (StoreView view = store.view()) {
+        assertThat(view.jobs()).noneMatch(Job::hasRehome);
       }
     }
   }
