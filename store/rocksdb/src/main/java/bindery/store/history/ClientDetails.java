@@ -26,12 +26,18 @@ public record ClientDetails(Optional<Bytes> hardwareAddress, List<DhcpOption> li
 
   /** Returns true if these values would change the details. A usual renewal parses nothing. */
   public static boolean differ(BindingRecord binding, Bytes hardwareAddress, Bytes relayData) {
-    if (binding.hardwareAddress().equals(hardwareAddress)
-        && binding.relayData().equals(relayData)) {
+    if (areIdentical(binding, hardwareAddress, relayData)) {
       return false;
     }
     return !of(binding.client(), hardwareAddress, relayData)
         .equals(of(binding.client(), binding.hardwareAddress(), binding.relayData()));
+  }
+
+  /** Returns true if the binding already has exactly these values. */
+  public static boolean areIdentical(
+      BindingRecord binding, Bytes hardwareAddress, Bytes relayData) {
+    return binding.hardwareAddress().equals(hardwareAddress)
+        && binding.relayData().equals(relayData);
   }
 
   private static ClientDetails of(Duid client, Bytes hardwareAddress, Bytes relayData) {

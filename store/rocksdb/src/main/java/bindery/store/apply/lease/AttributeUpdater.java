@@ -75,7 +75,7 @@ final class AttributeUpdater {
     boolean isMove = isMove(binding);
     if (isMove) {
       periods.move(binding);
-    } else if (periods.hasEarlierPeriod(binding) && periods.changesDetails(binding, binding)) {
+    } else if (needsNewPeriods(binding, hardwareAddress)) {
       periods.restart(binding, Reason.UPDATED);
     } else if (isRepeated(binding) && binding.hardwareAddress().equals(hardwareAddress)) {
       return;
@@ -94,6 +94,14 @@ final class AttributeUpdater {
     binding.setHardwareAddress(hardwareAddress);
     binding.setLastChange(now);
     overlay.markChanged(binding);
+  }
+
+  // This runs for each lease of a new binding, so the check that reads all leases is not the first.
+  private boolean needsNewPeriods(BindingRecord binding, Bytes hardwareAddress) {
+    return !ClientDetails.areIdentical(
+            binding, hardwareAddress, ClientDetails.relayDataAfter(binding, exchange))
+        && periods.hasEarlierPeriod(binding)
+        && periods.changesDetails(binding, binding);
   }
 
   private boolean isMove(BindingRecord binding) {
