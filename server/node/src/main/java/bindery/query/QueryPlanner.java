@@ -79,11 +79,12 @@ public final class QueryPlanner {
     }
     List<Integer> links = List.of();
     if (!query.linkAddress().isUnspecified()) {
+      if (view.isRehoming(query.linkAddress())) {
+        return AnswerPlan.Refuse.withheld(WithheldReason.REHOMING);
+      }
       links = view.linksOf(query.linkAddress());
       if (links.isEmpty()) {
-        return RehomingWaiter.isRehoming(view, links)
-            ? AnswerPlan.Refuse.withheld(WithheldReason.REHOMING)
-            : notConfigured("no configured link contains " + query.linkAddress());
+        return notConfigured("no configured link contains " + query.linkAddress());
       }
     }
     if (!scope.links().isEmpty()) {
@@ -92,9 +93,7 @@ public final class QueryPlanner {
         return AnswerPlan.Refuse.with(
             StatusCode.NOT_ALLOWED, "this requestor is not allowed to query any matching link");
       }
-    }
-    if (!links.isEmpty()) {
-      if (RehomingWaiter.isRehoming(view, links)) {
+      if (view.isRehoming(links)) {
         return AnswerPlan.Refuse.withheld(WithheldReason.REHOMING);
       }
     }

@@ -1,6 +1,5 @@
 package bindery.query;
 
-import bindery.log.v1.Job;
 import bindery.model.Ipv6Address;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
@@ -19,7 +18,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
- * Delays a query that names a link until the job that moves bindings to or from that link has
+ * Delays a query that names a link until every job that may move bindings to that link has
  * finished, because until then some bindings are on the wrong link. Other queries find each lease
  * exactly once at any time, and do not wait.
  *
@@ -50,16 +49,6 @@ final class RehomingWaiter {
     this.readExecutor = readExecutor;
     this.nanoClock = nanoClock;
     this.timeout = timeout;
-  }
-
-  static boolean isRehoming(StoreView view, List<Integer> links) {
-    // The job may yet find clients of a relay whose link-address is on no link.
-    boolean isUndecided = links.isEmpty() && view.rules().followsServerSubnet();
-    return view.jobs().stream()
-        .filter(Job::hasRehome)
-        .anyMatch(
-            job ->
-                isUndecided || job.getRehome().getLinksList().stream().anyMatch(links::contains));
   }
 
   /**
@@ -127,8 +116,7 @@ final class RehomingWaiter {
 
   private boolean isLinkRehoming(Ipv6Address linkAddress) {
     try (StoreView view = views.get()) {
-      return view.jobs().stream().anyMatch(Job::hasRehome)
-          && isRehoming(view, view.linksOf(linkAddress));
+      return view.isRehoming(linkAddress);
     } catch (StoreException e) {
       return false; // the answer hits the same error and reports it
     }

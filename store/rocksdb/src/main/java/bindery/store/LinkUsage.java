@@ -1,6 +1,5 @@
 package bindery.store;
 
-import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
 import bindery.model.Bytes;
@@ -84,7 +83,7 @@ public final class LinkUsage {
     if (!losesPrefix && !losesAliasOrInterfaceId(link)) {
       return false;
     }
-    if (view.jobs().stream().anyMatch(Job::hasRehome)) {
+    if (view.isRehoming(List.of(link.getId()))) {
       return true; // its leases may still be on another link
     }
     List<KeyRange> ranges = KeyRange.of(new byte[0], List.of(link.getId()));

@@ -13,6 +13,7 @@ import bindery.model.LeaseKey;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.diagnostics.SourceObserver;
+import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.job.RetentionPurge;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.RelayLinks;
@@ -174,6 +175,25 @@ public final class StoreView implements AutoCloseable {
     Set<Integer> links = new TreeSet<>(topology().containing(linkAddress));
     links.addAll(relayLinks(linkAddress));
     return List.copyOf(links);
+  }
+
+  /** Returns true if one of the links may lack leases until a re-homing job has finished. */
+  public boolean isRehoming(List<Integer> links) {
+    List<Job> pending = jobs();
+    return !pending.isEmpty()
+        && links.stream().anyMatch(link -> RehomingJobs.blocks(pending, link));
+  }
+
+  /** Returns true if a query by this link-address may miss leases until re-homing has finished. */
+  public boolean isRehoming(Ipv6Address linkAddress) {
+    List<Job> pending = jobs();
+    if (pending.isEmpty()) {
+      return false;
+    }
+    return isRehoming(linksOf(linkAddress))
+        || (rules().followsServerSubnet()
+            && RehomingJobs.blocksUnknownRelays(pending)
+            && topology().containing(linkAddress).isEmpty());
   }
 
   /** Returns the links on which a relay has clients although they lack its link-address. */

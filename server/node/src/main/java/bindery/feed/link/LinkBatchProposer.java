@@ -72,7 +72,7 @@ final class LinkBatchProposer {
                         .setRevision(result.getRevision())
                         .setBindingsMoved(
                             summary.getBindingsMoved() + result.getLink().getBindingsMoved())
-                        .setJob(result.getLink().getJob());
+                        .setJob(Math.max(summary.getJob(), result.getLink().getJob()));
                     proposeRemaining(
                         linksChanged.isPresent()
                             ? OptionalLong.of(result.getRevision())

@@ -27,21 +27,29 @@ final class LinkChangePipeline {
   private final List<Command> changes;
   private final StreamObserver<ChangeLinksResponse> response;
 
-  @GuardedBy("this") private final PriorityQueue<Integer> retries = new PriorityQueue<>();
+  @GuardedBy("this")
+  private final PriorityQueue<Integer> retries = new PriorityQueue<>();
 
-  @GuardedBy("this") private final ChangeLinksResponse.Builder summary = ChangeLinksResponse.newBuilder();
+  @GuardedBy("this")
+  private final ChangeLinksResponse.Builder summary = ChangeLinksResponse.newBuilder();
 
-  @GuardedBy("this") private int next;
+  @GuardedBy("this")
+  private int next;
 
-  @GuardedBy("this") private int inFlight;
+  @GuardedBy("this")
+  private int inFlight;
 
-  @GuardedBy("this") private int appliedCount;
+  @GuardedBy("this")
+  private int appliedCount;
 
-  @GuardedBy("this") private boolean isSequential;
+  @GuardedBy("this")
+  private boolean isSequential;
 
-  @GuardedBy("this") private boolean isFinished;
+  @GuardedBy("this")
+  private boolean isFinished;
 
-  @GuardedBy("this") private @Nullable Status failure;
+  @GuardedBy("this")
+  private @Nullable Status failure;
 
   LinkChangePipeline(
       Proposer proposer, List<Command> changes, StreamObserver<ChangeLinksResponse> response) {
@@ -88,10 +96,8 @@ final class LinkChangePipeline {
     if (result != null && !result.hasRefusal()) {
       appliedCount++;
       summary.setBindingsMoved(summary.getBindingsMoved() + result.getLink().getBindingsMoved());
-      if (result.getRevision() > summary.getRevision()) {
-        // A later change takes over the re-homing job.
-        summary.setRevision(result.getRevision()).setJob(result.getLink().getJob());
-      }
+      summary.setRevision(Math.max(summary.getRevision(), result.getRevision()));
+      summary.setJob(Math.max(summary.getJob(), result.getLink().getJob()));
       return;
     }
     Status status =

@@ -17,6 +17,7 @@ import bindery.model.LeaseKey;
 import bindery.store.apply.diagnostics.SourceObserver;
 import bindery.store.apply.job.CoveredPrefixRule;
 import bindery.store.apply.job.JobLimits;
+import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
@@ -101,11 +102,12 @@ final class FeedEntryApplier {
   }
 
   private Part newPart() {
-    Overlay overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, marks));
+    Overlay overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, marks), links);
     long now = time.second();
     LeaseRehomer rehomer =
-        jobs.find(Job::hasRehome)
-            .map(job -> new LeaseRehomer(reader, overlay, links, job.getRehome(), now))
+        jobs.find(RehomingJobs::movesLeases)
+            .map(unused -> RehomingJobs.changedLinks(jobs.all()))
+            .map(changed -> new LeaseRehomer(reader, overlay, links, changed, now))
             .orElse(null);
     return new Part(
         overlay,

@@ -6,8 +6,6 @@ import bindery.log.v1.Link;
 import bindery.log.v1.LinkChange;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Refusal;
-import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkEditor;
 import bindery.store.model.LinkRules;
@@ -20,15 +18,14 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates and applies a command that creates, replaces or deletes links, and determines which
- * links need re-homing. The link changes immediately; a job then moves the affected leases.
+ * Validates and applies a command that creates, replaces or deletes links. The link changes
+ * immediately; a job then moves the affected leases.
  */
 final class LinkChangeApplier {
   private final RowReader reader;
@@ -46,9 +43,9 @@ final class LinkChangeApplier {
    *
    * @param link the link that was put or deleted; empty for a batch
    * @param changed the ids of the links that were put or deleted, in ascending order
-   * @param affected the links that may lose or gain leases; empty if none may
+   * @param needsRehoming false if every link has stayed the same
    */
-  record Change(Link link, Topology after, Set<Integer> changed, Set<Integer> affected) {}
+  record Change(Link link, Topology after, Set<Integer> changed, boolean needsRehoming) {}
 
   Change put(PutLink request, RowBatch batch) throws RefusedException {
     Link requested = request.getLink();
@@ -73,7 +70,7 @@ final class LinkChangeApplier {
     return buildChange(existing, existing, null);
   }
 
-  /** Applies all changes or none. Unless every link stays the same, all links are affected. */
+  /** Applies all changes or none. */
   Change changeAll(ChangeLinks request, RowBatch batch) throws RefusedException {
     if (!rules.changesLinksInBatches()) {
       throw new RefusedException(
@@ -104,15 +101,11 @@ final class LinkChangeApplier {
         batch.put(ColumnFamily.LINK, Keys.link(id), MetaRowCodec.encodeMessage(link));
       }
       Link existing = before.byId(id).orElse(null);
-      if (link == null || existing == null || !isSame(existing, link)) {
+      if (!isSame(existing, link)) {
         changed.add(id);
       }
     }
-    Set<Integer> affected = new TreeSet<>(changed);
-    if (!changed.isEmpty()) {
-      before.links().forEach(link -> affected.add(link.getId()));
-    }
-    return new Change(Link.getDefaultInstance(), after, changed, affected);
+    return new Change(Link.getDefaultInstance(), after, changed, !changed.isEmpty());
   }
 
   private Change buildChange(Link subject, @Nullable Link existing, @Nullable Link link) {
@@ -122,7 +115,7 @@ final class LinkChangeApplier {
       links.add(link);
     }
     return new Change(
-        subject, Topology.of(links), Set.of(subject.getId()), affectedLinks(existing, link));
+        subject, Topology.of(links), Set.of(subject.getId()), !isSame(existing, link));
   }
 
   private void checkLinksChanged(long expected, String subject) throws RefusedException {
@@ -136,7 +129,7 @@ final class LinkChangeApplier {
 
   private static void checkWellFormed(Link link) throws RefusedException {
     try {
-      var unused = ranges(link); // parses every range
+      var unused = Topology.rangesOf(link); // parses every range
       if (link.getName().isEmpty()) {
         throw new RefusedException(Refusal.Code.CONFLICT, "the link has no name");
       }
@@ -167,65 +160,12 @@ final class LinkChangeApplier {
     return (int) id;
   }
 
-  /**
-   * Returns the link itself and every link that overlaps its old or new ranges. Returns all links
-   * if leases may move to or from anywhere: because of a reused name, a subnet id or an alias,
-   * because only a subnet id placed them on their link, or because the link is deleted.
-   */
-  private Set<Integer> affectedLinks(@Nullable Link existing, @Nullable Link link) {
-    if (existing != null && link != null && isSame(existing, link)) {
-      return Set.of();
-    }
-    Set<Integer> ids = new TreeSet<>();
-    boolean isAll = affectsAllLinks(existing, link);
-    if (isAll) {
-      before.links().forEach(other -> ids.add(other.getId()));
-    }
-    for (Link changed : Arrays.asList(existing, link)) {
-      if (changed != null) {
-        ids.add(changed.getId());
-      }
-      if (changed != null && !isAll) {
-        PrefixCover ranges = new PrefixCover(ranges(changed));
-        before.links().stream()
-            .filter(other -> overlaps(other, ranges))
-            .forEach(other -> ids.add(other.getId()));
-      }
-    }
-    return ids;
-  }
-
-  private boolean affectsAllLinks(@Nullable Link existing, @Nullable Link link) {
-    boolean isAnyBySubnet =
-        rules.prefersLinkAddress()
-            && before.links().stream().anyMatch(other -> other.getSubnetsCount() > 0);
-    if (link == null || isAnyBySubnet) {
-      return true;
-    }
-    if (existing == null) {
-      boolean isAnyDeleted = link.getId() > before.links().size() + 1;
-      return isAnyDeleted || link.getSubnetsCount() > 0 || link.getAliasesCount() > 0;
-    }
-    return !existing.getSubnetsList().equals(link.getSubnetsList())
-        || !existing.getAliasesList().equals(link.getAliasesList());
-  }
-
-  private static boolean isSame(Link existing, Link link) {
-    return existing.toBuilder()
-        .clearVersion()
-        .build()
-        .equals(link.toBuilder().clearVersion().build());
-  }
-
-  private static boolean overlaps(Link other, PrefixCover ranges) {
-    return ranges(other).stream().anyMatch(range -> ranges.overlapping(range) != null);
-  }
-
-  private static List<Ipv6Prefix> ranges(Link link) {
-    List<Ipv6Prefix> ranges = new ArrayList<>();
-    link.getPrefixesList().forEach(prefix -> ranges.add(Topology.of(prefix)));
-    link.getPoolsList().forEach(pool -> ranges.add(Topology.of(pool)));
-    link.getAliasesList().forEach(alias -> ranges.add(new Ipv6Prefix(Topology.of(alias), 128)));
-    return ranges;
+  private static boolean isSame(@Nullable Link existing, @Nullable Link link) {
+    return existing != null
+        && link != null
+        && existing.toBuilder()
+            .clearVersion()
+            .build()
+            .equals(link.toBuilder().clearVersion().build());
   }
 }

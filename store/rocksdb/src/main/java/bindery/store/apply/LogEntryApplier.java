@@ -226,8 +226,12 @@ public final class LogEntryApplier {
         Link after = change.after().byId(id).orElse(null);
         before.byId(id).ifPresent(former -> jobApplier.history().linkChanged(former, after));
       }
-      if (!change.affected().isEmpty()) {
-        StepResult step = jobApplier.startRehoming(change.affected(), change.changed());
+      if (change.needsRehoming()) {
+        StepResult step =
+            rules.rehomesSelectively()
+                ? jobApplier.startRehoming(before, change.changed())
+                : jobApplier.startFullRehoming(
+                    Level8RehomingRule.affectedLinks(before, change, rules), change.changed());
         linkResult
             .setBindingsMoved(step.getChanged())
             .setJob(step.getDone() ? 0 : jobApplier.startedJobId());
@@ -300,18 +304,7 @@ public final class LogEntryApplier {
 
     private void raiseLevel(LevelRules before, long level) {
       LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
-      Topology topology = reader.topology();
-      if ((!before.matchesInterfaceIds()
-              && after.matchesInterfaceIds()
-              && topology.hasInterfaceIds())
-          || (!before.followsServerSubnet()
-              && after.followsServerSubnet()
-              && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0))) {
-        rehomeAllLinks(after);
-      } else if (!before.prefersLinkAddress() && after.prefersLinkAddress()) {
-        // Released programs run this first step without the rules of any later level.
-        rehomeAllLinks(new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits));
-      }
+      startUpgradeJobs(before, after);
       if (!before.storesHistory() && after.storesHistory()) {
         HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
       }
@@ -335,15 +328,41 @@ public final class LogEntryApplier {
       }
     }
 
-    // For a level that changes the rules that assign a lease to a link.
-    private void rehomeAllLinks(LevelRules rules) {
-      Topology topology = reader.topology();
-      Set<Integer> all = topology.links().stream().map(Link::getId).collect(Collectors.toSet());
-      if (!all.isEmpty()) {
-        JobCommandApplier jobApplier = newJobApplier(rules);
-        var unused = jobApplier.startRehoming(all, Set.of());
-        jobApplier.writeTo(batch);
+    /** Starts the scans for a level that changes how leases are assigned to links. */
+    private void startUpgradeJobs(LevelRules before, LevelRules after) {
+      Set<Integer> all =
+          reader.topology().links().stream().map(Link::getId).collect(Collectors.toSet());
+      boolean usesNewParts = usesNewLinkParts(before, after);
+      boolean rehomes =
+          usesNewParts
+              || (!all.isEmpty() && !before.prefersLinkAddress() && after.prefersLinkAddress());
+      boolean recordsOutliers = !before.rehomesSelectively() && after.rehomesSelectively();
+      if (!rehomes && !recordsOutliers) {
+        return;
       }
+      // Released programs run the first step for level 2 without the rules of any later level.
+      JobCommandApplier jobApplier =
+          newJobApplier(
+              usesNewParts || recordsOutliers
+                  ? after
+                  : new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits));
+      if (rehomes) {
+        var unused = jobApplier.startFullRehoming(all, Set.of());
+      }
+      if (recordsOutliers) {
+        jobApplier.startRecordingOutliers();
+      }
+      jobApplier.writeTo(batch);
+    }
+
+    private boolean usesNewLinkParts(LevelRules before, LevelRules after) {
+      Topology topology = reader.topology();
+      return (!before.matchesInterfaceIds()
+              && after.matchesInterfaceIds()
+              && topology.hasInterfaceIds())
+          || (!before.followsServerSubnet()
+              && after.followsServerSubnet()
+              && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0));
     }
   }
 }

@@ -11,6 +11,7 @@ import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.LeaseKey;
 import bindery.store.apply.diagnostics.RecentLinkHints;
+import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
@@ -105,7 +106,7 @@ public final class UnchangedDetector {
 
   private static boolean interferes(Job job, Source source) {
     Sweep sweep = job.getSweep();
-    return job.hasRehome()
+    return RehomingJobs.movesLeases(job)
         || (job.hasSweep()
             && sweep.getSourceId() == source.getId()
             && sweep.getPhase() != Sweep.Phase.HELD
@@ -139,7 +140,7 @@ public final class UnchangedDetector {
     CurrentStateRule current = CurrentStateRule.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {
-      Overlay overlay = new Overlay(reader, rules, time, holds);
+      Overlay overlay = new Overlay(reader, rules, time, holds, links);
       ExchangeApplier applier =
           new ExchangeApplier(
               overlay, links, null, this::sample, (unused, lease) -> mark(lease), time.second());

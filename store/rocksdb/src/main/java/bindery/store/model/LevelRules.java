@@ -250,6 +250,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_HOLDS;
   }
 
+  /**
+   * The store records the outliers of each link. A link change scans only the links that may lose
+   * leases, and does not restart the scans of earlier changes.
+   */
+  public boolean rehomesSelectively() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
   /** Returns the limit on the parts of all links, which is three times as high with batches. */
   public long linkPartsMax() {
     return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);

@@ -9,6 +9,7 @@ import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.model.PrefixCover;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +35,7 @@ public final class Topology {
   // Built lazily, because each of thousands of consecutive link changes creates a topology.
   private volatile @Nullable NameIndex names;
   private volatile @Nullable RangeIndex ranges;
+  private final Map<Integer, PrefixCover> coverByLink = new ConcurrentHashMap<>();
 
   private Topology(List<Link> links) {
     this.links = links;
@@ -101,7 +104,27 @@ public final class Topology {
     return Ipv6Address.of(address.toByteArray());
   }
 
-  private static Ipv6Prefix host(Ipv6Address address) {
+  /** Returns the prefixes, pools and aliases of a link, each alias as a /128. */
+  public static List<Ipv6Prefix> rangesOf(Link link) {
+    List<Ipv6Prefix> all = new ArrayList<>();
+    link.getPrefixesList().forEach(prefix -> all.add(of(prefix)));
+    link.getPoolsList().forEach(pool -> all.add(of(pool)));
+    link.getAliasesList().forEach(alias -> all.add(host(of(alias))));
+    return all;
+  }
+
+  /** Returns true if the link exists and one of its {@link #rangesOf ranges} contains this one. */
+  public boolean declares(int link, Ipv6Prefix range) {
+    Ipv6Prefix overlapping =
+        coverByLink
+            .computeIfAbsent(
+                link, id -> new PrefixCover(byId(id).map(Topology::rangesOf).orElse(List.of())))
+            .overlapping(range);
+    return overlapping != null && overlapping.contains(range);
+  }
+
+  /** Returns the address as a /128. */
+  public static Ipv6Prefix host(Ipv6Address address) {
     return new Ipv6Prefix(address, 128);
   }
 

@@ -23,6 +23,7 @@ package bindery.store.row;
  *         / 00 source(4) space(2) kind(1) length(1) prefix(16)     => {@link MarkPage}
  *         / 01 link(4) source(4)                                   => {@code SourceLinks}
  *         / 02 source(4)                                           => {@code LeaseCounts}
+ *         / 03 link(4)                                             => {@code LinkOutliers}
  *         / 07 link-address(16)                                    => {@code RelayLinks}
  * history = 01 time(8) serial(8)                                   => {@code MetaRowCodec}
  *         / 02 space(2) kind(1) length(1) prefix(16) time(8) serial(8)

@@ -8,6 +8,7 @@ import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.apply.lease.LinkOutliers;
 import bindery.store.apply.lease.RelayLinks;
 import bindery.store.apply.source.LeaseCounts;
 import bindery.store.apply.source.PendingJobs;
@@ -137,6 +138,7 @@ final class ContentHasher {
             MarkPage.keyPrefix(),
             new byte[] {SourceLinks.KEY_TYPE},
             new byte[] {LeaseCounts.KEY_TYPE},
+            new byte[] {LinkOutliers.KEY_TYPE},
             new byte[] {RelayLinks.KEY_TYPE})) {
       try (RowIterator rows = reader.prefix(ColumnFamily.META, prefix)) {
         while (rows.next()) {

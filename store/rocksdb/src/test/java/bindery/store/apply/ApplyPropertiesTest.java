@@ -6,6 +6,7 @@ import bindery.model.Bytes;
 import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.apply.lease.LinkCompleteness;
 import bindery.store.model.LevelRules;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
@@ -35,6 +36,7 @@ final class ApplyPropertiesTest {
   void randomLog_keepsEveryProperty(long seed, @TempDir Path directory) {
     RandomLog log = new RandomLog(seed);
     AcceptedLeases accepted = new AcceptedLeases();
+    LinkCompleteness links = new LinkCompleteness();
     Bytes hash = Bytes.EMPTY;
     Path checkpoint = directory.resolve("checkpoint");
     // A second store costs as much as all other checks, so every fourth log is replayed.
@@ -48,6 +50,10 @@ final class ApplyPropertiesTest {
             assertThat(report.errors()).as("the verifier's findings").isEmpty();
             hash = report.contentHash();
             checkReads(entry, view, accepted, log);
+            // With the small size limits, a lease does not move if its new binding is full.
+            if (!log.splitsEntries()) {
+              links.check(view);
+            }
           }
           if (index == checkpointIndex) {
             store.checkpoint(checkpoint);

@@ -102,7 +102,8 @@ class JobRulesTest {
   }
 
   @Test
-  void rehome_linkChangedAgain_restarts() {
+  void level8_rehome_linkChangedAgain_restarts() {
+    store.replayAt(8);
     feedAll();
     int one =
         store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64")).getLink().getLink().getId();

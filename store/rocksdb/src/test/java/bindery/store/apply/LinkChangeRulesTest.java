@@ -361,8 +361,9 @@ class LinkChangeRulesTest {
 
   // Leases of a deleted link may move to any other, by prefix or by another hint.
   @Test
-  void delete_whileRehoming_affectsEveryLink(@TempDir Path temp) {
+  void level8_delete_whileRehoming_affectsEveryLink(@TempDir Path temp) {
     try (ApplyFixture stepped = new ApplyFixture(temp, new JobLimits(1, 1_000, 1, 1))) {
+      stepped.replayAt(8);
       ApplyFixture.Feed many = stepped.feed("kea", "a");
       int one = stepped.addLink("edge-1", "2001:db8:1::/64");
       int two = stepped.addLink("edge-2", "2001:db8:2::/64");

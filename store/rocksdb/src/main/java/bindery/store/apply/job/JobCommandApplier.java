@@ -19,19 +19,25 @@ import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
+import bindery.store.row.ColumnFamily;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 
 /**
  * Applies a log entry that starts or continues a background job: re-homing, sweep, source removal
  * or purge. An entry that starts a job also runs its first step, so a small job is never visible.
  */
 public final class JobCommandApplier {
+  // An upgrade can leave two jobs that scan all bindings. Those cannot be merged with a later one.
+  private static final int REHOMING_JOBS_MAX = 3;
+  private static final StepResult NOTHING_TO_DO = StepResult.newBuilder().setDone(true).build();
+
   private final RowReader reader;
+  private final Topology topology;
   private final Overlay overlay;
   private final PendingJobs jobs;
   private final JobStepRunner stepRunner;
@@ -51,14 +57,16 @@ public final class JobCommandApplier {
       ClusterTime time) {
     this.reader = reader;
     jobs = new PendingJobs(reader);
-    overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)));
+    this.topology = topology;
     List<Source> sources = FeederSessions.readSources(reader);
+    LinkResolver links = new LinkResolver(topology, () -> sources, rules);
+    overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)), links);
     stepRunner =
         new JobStepRunner(
             reader,
             overlay,
             jobs,
-            new LinkResolver(topology, () -> sources, rules),
+            links,
             sources,
             StoreSettings.read(reader),
             jobLimits,
@@ -79,26 +87,67 @@ public final class JobCommandApplier {
   }
 
   /**
-   * Starts a re-homing job. A running one is restarted, because the leases it has moved may now
-   * belong elsewhere.
+   * Starts re-homing the leases that a change of these links may move. Each change has its own job,
+   * so a small one does not wait for a large one.
+   */
+  public StepResult startRehoming(Topology before, Set<Integer> changed) {
+    if (!hasBindings()) { // spares the first import of thousands of links from planning each
+      overlay.relayLinks().clear();
+      return NOTHING_TO_DO;
+    }
+    StepResult first =
+        new RehomingPlanner(reader, overlay, before, topology, changed)
+            .plan(jobs.all())
+            .map(rehome -> start(Job.newBuilder().setRehome(rehome)))
+            .orElse(NOTHING_TO_DO);
+    mergeExcessRehoming();
+    return first;
+  }
+
+  // Only the newest job restarts. The older ones finish and make room, so none can starve.
+  private void mergeExcessRehoming() {
+    List<Job> running = jobs.all().stream().filter(Job::hasRehome).toList();
+    if (running.size() > REHOMING_JOBS_MAX) {
+      Job previous = running.get(running.size() - 2);
+      Job newest = running.get(running.size() - 1);
+      // The merged job keeps the older id, and with it its turn at the leader.
+      startedJobId = previous.getId();
+      jobs.removeIf(job -> job.getId() == newest.getId());
+      jobs.update(
+          previous.toBuilder()
+              .clearCursor()
+              .clearVisited()
+              .setRehome(RehomingJobs.merge(previous.getRehome(), newest.getRehome()))
+              .build());
+    }
+  }
+
+  /**
+   * Starts re-homing all bindings. A running job is restarted, because the leases it has moved may
+   * now belong elsewhere.
    *
    * @param affected links that leases may leave or move to
    * @param changed links that were changed or deleted; empty if the rules changed instead
    */
-  public StepResult startRehoming(Set<Integer> affected, Set<Integer> changed) {
-    Set<Integer> allAffected = new TreeSet<>(affected);
-    Set<Integer> allChanged = new TreeSet<>(changed);
-    jobs.find(Job::hasRehome)
-        .ifPresent(
-            job -> {
-              allAffected.addAll(job.getRehome().getLinksList());
-              allChanged.addAll(job.getRehome().getChangedList());
-            });
+  public StepResult startFullRehoming(Set<Integer> affected, Set<Integer> changed) {
+    Rehome running = jobs.find(Job::hasRehome).orElse(Job.getDefaultInstance()).getRehome();
+    Rehome added = Rehome.newBuilder().addAllLinks(affected).addAllChanged(changed).build();
     jobs.removeIf(Job::hasRehome);
     overlay.relayLinks().clear();
-    return start(
-        Job.newBuilder()
-            .setRehome(Rehome.newBuilder().addAllLinks(allAffected).addAllChanged(allChanged)));
+    return start(Job.newBuilder().setRehome(RehomingJobs.merge(running, added)));
+  }
+
+  /** Starts recording the outliers of the leases that earlier levels have stored, if any. */
+  public void startRecordingOutliers() {
+    if (hasBindings()) {
+      var unused = start(Job.newBuilder().setRehome(Rehome.newBuilder().setRecordsOutliers(true)));
+    }
+  }
+
+  private boolean hasBindings() {
+    try (RowIterator bindings = reader.all(ColumnFamily.BINDING)) {
+      return bindings.next();
+    }
   }
 
   public StepResult startRemoval(Source source) {

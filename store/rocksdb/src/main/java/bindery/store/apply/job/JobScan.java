@@ -11,10 +11,13 @@ import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import com.google.protobuf.ByteString;
+import java.util.Arrays;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -80,9 +83,11 @@ record JobScan(ByteString cursor, int visited, int changed) {
         .build();
   }
 
+  /** Scans the bindings of these links, or of all if there are none, from the given key. */
   static JobScan scanBindings(
       RowReader reader,
       Overlay overlay,
+      List<Integer> links,
       ByteString from,
       JobLimits limits,
       BindingVisitor visitor) {
@@ -90,6 +95,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
         reader,
         overlay,
         ColumnFamily.BINDING,
+        KeyRange.of(new byte[0], links),
         from,
         limits,
         (key, value) -> {
@@ -118,6 +124,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
         reader,
         overlay,
         ColumnFamily.LEASE,
+        List.of(KeyRange.ALL),
         from,
         limits,
         (key, value) -> {
@@ -138,6 +145,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
       RowReader reader,
       Overlay overlay,
       ColumnFamily family,
+      List<KeyRange> ranges,
       ByteString from,
       JobLimits limits,
       RowVisitor visitor) {
@@ -145,17 +153,25 @@ record JobScan(ByteString cursor, int visited, int changed) {
     int changed = 0;
     int reads = 0;
     int writes = 0;
-    try (RowIterator range = reader.range(family, from.toByteArray(), null)) {
-      while (range.next()) {
-        byte[] key = range.key();
-        if (reads >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
-          return new JobScan(ByteString.copyFrom(key), visited, changed);
+    byte[] cursor = from.toByteArray();
+    for (KeyRange keys : ranges) {
+      byte[] end = keys.to();
+      if (end != null && Arrays.compareUnsigned(end, cursor) <= 0) {
+        continue;
+      }
+      byte[] start = Arrays.compareUnsigned(keys.from(), cursor) < 0 ? cursor : keys.from();
+      try (RowIterator range = reader.range(family, start, end)) {
+        while (range.next()) {
+          byte[] key = range.key();
+          if (reads >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
+            return new JobScan(ByteString.copyFrom(key), visited, changed);
+          }
+          visited++;
+          Cost cost = visitor.visit(key, range.value());
+          reads += 1 + cost.reads();
+          writes += cost.writes();
+          changed += cost.writes() > 0 ? 1 : 0;
         }
-        visited++;
-        Cost cost = visitor.visit(key, range.value());
-        reads += 1 + cost.reads();
-        writes += cost.writes();
-        changed += cost.writes() > 0 ? 1 : 0;
       }
     }
     return new JobScan(ByteString.EMPTY, visited, changed);

@@ -87,9 +87,23 @@ public final class JobStepRunner {
   }
 
   private StepResult rehome(Job job) {
-    LeaseRehomer rehomer = new LeaseRehomer(reader, overlay, links, job.getRehome(), now);
+    LeaseRehomer rehomer =
+        new LeaseRehomer(reader, overlay, links, RehomingJobs.changedLinks(jobs.all()), now);
+    JobScan.BindingVisitor visitor =
+        binding -> {
+          int writes = RehomingJobs.movesLeases(job) ? rehomer.rehomeBinding(binding) : 0;
+          if (overlay.rules().rehomesSelectively()) {
+            // A lease that stays may now match another link too.
+            binding
+                .leases()
+                .values()
+                .forEach(lease -> overlay.outliers().track(binding.link(), lease));
+          }
+          return writes;
+        };
     JobScan scan =
-        JobScan.scanBindings(reader, overlay, job.getCursor(), jobLimits, rehomer::rehomeBinding);
+        JobScan.scanBindings(
+            reader, overlay, job.getRehome().getScannedList(), job.getCursor(), jobLimits, visitor);
     return scan.saveOrFinish(jobs, job);
   }
 

@@ -1,7 +1,6 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.LeasePeriod;
-import bindery.log.v1.Rehome;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.history.ClientLine;
@@ -35,14 +34,15 @@ public final class LeaseRehomer {
    * Creates the rehomer for one entry.
    *
    * @param links resolves links with this entry's topology and knows every source
-   * @param job lists the changed links
+   * @param changedLinks the links that a lease leaves if it matches no link
    * @param now cluster time, in seconds since 2000
    */
-  public LeaseRehomer(RowReader reader, Overlay overlay, LinkResolver links, Rehome job, long now) {
+  public LeaseRehomer(
+      RowReader reader, Overlay overlay, LinkResolver links, Set<Integer> changedLinks, long now) {
     this.reader = reader;
     this.overlay = overlay;
     this.links = links;
-    changedLinks = Set.copyOf(job.getChangedList());
+    this.changedLinks = changedLinks;
     this.now = now;
   }
 

@@ -74,7 +74,7 @@ public final class LinkResolver {
     sourceNames.put(source, name);
   }
 
-  private @Nullable String sourceName(int source) {
+  @Nullable String sourceName(int source) {
     if (!sourceNames.containsKey(source) && !areAllSourcesLoaded) {
       areAllSourcesLoaded = true;
       sources.get().forEach(known -> sourceNames.put(known.getId(), known.getName()));
@@ -164,7 +164,7 @@ public final class LinkResolver {
       Bytes relayData,
       RelayLinks relayLinks) {
     LinkHint hint = lease.hint();
-    // With a subnet id on any link, all queries by link wait while re-homing rebuilds the records.
+    // Below level 9, only a subnet id makes all queries wait while re-homing rebuilds the records.
     if (!isChosenByServer(hint)
         || topology.byId(link).filter(it -> it.getSubnetsCount() > 0).isEmpty()) {
       return;

@@ -76,6 +76,7 @@ public final class Overlay {
   private final HistoryWriter history;
   private final LeaseCounts counts;
   private final RelayLinks relayLinks;
+  private final LinkOutliers outliers;
   private final LevelRules rules;
   private final SweepHolds holds;
   private final List<LeaseKey> grantsDuringHold = new ArrayList<>();
@@ -112,12 +113,14 @@ public final class Overlay {
     }
   }
 
-  public Overlay(RowReader reader, LevelRules rules, ClusterTime time, SweepHolds holds) {
+  public Overlay(
+      RowReader reader, LevelRules rules, ClusterTime time, SweepHolds holds, LinkResolver links) {
     this.holds = holds;
     history = new HistoryWriter(reader, rules, time, this::clocks);
     this.reader = reader;
     counts = new LeaseCounts(reader);
     relayLinks = new RelayLinks(reader);
+    outliers = new LinkOutliers(reader, links);
     this.rules = rules;
     limits = rules.limits();
     prefixLengths = new TreeSet<>(reader.database().bounds().prefixLengths());
@@ -172,6 +175,10 @@ public final class Overlay {
 
   public RelayLinks relayLinks() {
     return relayLinks;
+  }
+
+  public LinkOutliers outliers() {
+    return outliers;
   }
 
   public HistoryWriter history() {
@@ -344,6 +351,9 @@ public final class Overlay {
         && holds.isAnyMonitored()) {
       grantsDuringHold.add(lease.key());
     }
+    if (rules.rehomesSelectively() && (previous == null || !previous.hint().equals(lease.hint()))) {
+      outliers.track(binding.link(), lease);
+    }
     binding.put(lease);
     markChanged(binding);
     if (previous == null || sourceInRow(previous) != sourceInRow(lease)) {
@@ -449,6 +459,7 @@ public final class Overlay {
       counts.writeTo(batch);
     }
     relayLinks.writeTo(batch);
+    outliers.writeTo(batch);
     history.writeTo(batch);
     // Listeners get the changes in the order of the updates.
     bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::collectChange);

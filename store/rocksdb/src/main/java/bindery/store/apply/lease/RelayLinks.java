@@ -10,8 +10,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Records the links on which a relay has clients although they do not contain its link-address, so
@@ -19,8 +22,9 @@ import java.util.function.LongSupplier;
  * subnet, or if the relay was moved to another subnet.
  *
  * <p>Each such link-address has a row in {@code meta}, with pairs of a link and the latest end of a
- * lease there, in seconds since 2000 on the server's clock. Re-homing rebuilds all rows. An
- * instance holds the changes of one {@link Overlay}.
+ * lease there, in seconds since 2000 on the server's clock. Re-homing rebuilds the pairs of the
+ * links that it invalidates, and below level 9 all rows. An instance holds the changes of one
+ * {@link Overlay}.
  */
 public final class RelayLinks {
   public static final byte KEY_TYPE = 7;
@@ -51,6 +55,23 @@ public final class RelayLinks {
         .merge(link, leaseEnd, Math::max);
   }
 
+  /**
+   * Removes the stored pairs of these links, and reports each. Call this before any other change.
+   */
+  public void removeLinks(Set<Integer> links, BiConsumer<Integer, Ipv6Address> onRemoved) {
+    try (RowIterator rows = reader.prefix(ColumnFamily.META, new byte[] {KEY_TYPE})) {
+      while (rows.next()) {
+        Ipv6Address linkAddress = Ipv6Address.of(rows.key(), 1);
+        Map<Integer, Long> ends = decode(rows.value());
+        for (int link : ends.keySet().stream().filter(links::contains).toList()) {
+          ends.remove(link);
+          changed.put(linkAddress, ends);
+          onRemoved.accept(link, linkAddress);
+        }
+      }
+    }
+  }
+
   public void clear() {
     changed.clear();
     isCleared = true;
@@ -66,6 +87,10 @@ public final class RelayLinks {
     }
     changed.forEach(
         (linkAddress, ends) -> {
+          if (ends.isEmpty()) {
+            batch.delete(ColumnFamily.META, key(linkAddress));
+            return;
+          }
           List<Long> numbers = new ArrayList<>();
           ends.forEach((link, end) -> numbers.addAll(List.of((long) link, end)));
           batch.put(ColumnFamily.META, key(linkAddress), MetaRowCodec.encodeNumbers(numbers));
@@ -73,7 +98,10 @@ public final class RelayLinks {
   }
 
   private static Map<Integer, Long> read(RowReader reader, Ipv6Address linkAddress) {
-    byte[] row = reader.get(ColumnFamily.META, key(linkAddress));
+    return decode(reader.get(ColumnFamily.META, key(linkAddress)));
+  }
+
+  private static Map<Integer, Long> decode(byte @Nullable [] row) {
     List<Long> numbers =
         row == null ? List.of() : MetaRowCodec.decodeNumbers("links of a relay", row);
     Map<Integer, Long> ends = new TreeMap<>();

@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 /**
  * Loads, modifies and saves the list of unfinished background jobs during one log entry. There is
  * at most one re-homing job, and one sweep or removal per source. From level 9 on, a source can
- * also have an earlier sweep that is on hold.
+ * also have an earlier sweep that is on hold, and there can be several re-homing jobs.
  */
 public final class PendingJobs {
   private final Jobs.Builder jobs;

@@ -1,0 +1,134 @@
+package bindery.store.apply.job;
+
+import bindery.model.Ipv6Prefix;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Finds the links that have a part which the leases of a given link may match. Each link is
+ * reported for a part only once, so that all searches together take about linear time.
+ */
+final class LinkPartIndex {
+  private final NavigableMap<Ipv6Prefix, Owners> byRange = new TreeMap<>();
+  private final Set<Integer> lengths = new TreeSet<>();
+  private final Map<LinkPart, Owners> byId = new HashMap<>();
+  private final Owners withInterfaceId = new Owners();
+  private final Owners all = new Owners();
+  // The entries of byRange that may have unreported links.
+  private final NavigableMap<Ipv6Prefix, Owners> unreportedRanges = new TreeMap<>();
+
+  /**
+   * Describes what the leases of one link may match.
+   *
+   * @param anyInterfaceId true if an interface-id may place a lease without any other part
+   * @param anything true if {@code parts} is incomplete
+   */
+  record Search(int link, Collection<LinkPart> parts, boolean anyInterfaceId, boolean anything) {}
+
+  private static final class Owners {
+    private final Set<Integer> links = new HashSet<>();
+    private final Set<Integer> unreported = new TreeSet<>();
+
+    void add(int link) {
+      links.add(link);
+      unreported.add(link);
+    }
+
+    boolean hasOtherThan(int link) {
+      return links.size() > (links.contains(link) ? 1 : 0);
+    }
+
+    void report(int except, Set<Integer> result) {
+      unreported.stream().filter(link -> link != except).forEach(result::add);
+      unreported.removeIf(link -> link != except);
+    }
+  }
+
+  void add(int link, LinkPart part) {
+    all.add(link);
+    if (part instanceof LinkPart.Range range) {
+      Owners owners = byRange.computeIfAbsent(range.prefix(), unused -> new Owners());
+      owners.add(link);
+      unreportedRanges.put(range.prefix(), owners);
+      lengths.add(range.prefix().length());
+    } else if (part instanceof LinkPart.InterfaceId) {
+      withInterfaceId.add(link);
+    } else {
+      byId.computeIfAbsent(part, unused -> new Owners()).add(link);
+    }
+  }
+
+  /** Returns true if the search matches a part of another link, reported or not. */
+  boolean matches(Search search) {
+    return anyMatch(search, byRange, owners -> owners.hasOtherThan(search.link()));
+  }
+
+  /** Adds the other links that the search matches. All calls must pass the same set. */
+  void report(Search search, Set<Integer> result) {
+    var unused =
+        anyMatch(
+            search,
+            unreportedRanges,
+            owners -> {
+              owners.report(search.link(), result);
+              return false;
+            });
+  }
+
+  /** Returns true if a range of another link contains this one. */
+  boolean isInsideOtherLink(int link, Ipv6Prefix range) {
+    return anyContaining(range, owners -> owners.hasOtherThan(link));
+  }
+
+  private boolean anyMatch(
+      Search search, NavigableMap<Ipv6Prefix, Owners> ranges, Predicate<Owners> visitor) {
+    if (search.anything()) {
+      return visitor.test(all);
+    }
+    for (LinkPart part : search.parts()) {
+      boolean isFound =
+          part instanceof LinkPart.Range range
+              ? anyContaining(range.prefix(), visitor) || anyInside(range.prefix(), ranges, visitor)
+              : byId.containsKey(part) && visitor.test(byId.get(part));
+      if (isFound) {
+        return true;
+      }
+    }
+    return search.anyInterfaceId() && visitor.test(withInterfaceId);
+  }
+
+  private boolean anyContaining(Ipv6Prefix inner, Predicate<Owners> visitor) {
+    for (int length : lengths) {
+      if (length <= inner.length()) {
+        Owners owners = byRange.get(new Ipv6Prefix(inner.address().masked(length), length));
+        if (owners != null && visitor.test(owners)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  // A prefix sorts directly before those that it contains.
+  private boolean anyInside(
+      Ipv6Prefix outer, NavigableMap<Ipv6Prefix, Owners> ranges, Predicate<Owners> visitor) {
+    for (var entry = ranges.higherEntry(outer);
+        entry != null && outer.contains(entry.getKey());
+        entry = ranges.higherEntry(entry.getKey())) {
+      if (visitor.test(entry.getValue())) {
+        return true;
+      }
+      if (entry.getValue().unreported.isEmpty()) {
+        unreportedRanges.remove(entry.getKey());
+      }
+    }
+    return false;
+  }
+}
