@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * numbered from 1, and node 1 has its files in {@code n1} under the cluster's directory.
  *
  * <pre>{@code
- * try (Cluster cluster = Cluster.likeDev(program, directory).start()) {
+ * try (Cluster cluster = Cluster.startLikeDev(program, directory)) {
  *   cluster.feed(1, lines);
  *   cluster.node(1).kill();
  *   cluster.awaitBindings(2, link, 100);
@@ -37,7 +37,8 @@ import java.util.stream.Stream;
 public final class Cluster implements AutoCloseable {
   static final String LOOPBACK = "127.0.0.1";
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  /** The time that a cluster may take to start or to show a change, even on a busy machine. */
+  public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private final PackagedProgram program;
   private final Path directory;
@@ -69,6 +70,13 @@ public final class Cluster implements AutoCloseable {
     return onLoopback(program, directory, 3, Ports.freeBase())
         .set("cluster", "dev")
         .set("leasequery.active", "any");
+  }
+
+  /** Starts the nodes of {@link #likeDev}, and waits until they are serving. */
+  public static Cluster startLikeDev(PackagedProgram program, Path directory) {
+    Cluster cluster = likeDev(program, directory).start();
+    cluster.awaitServing(1, 2, 3);
+    return cluster;
   }
 
   /** Prepares nodes on loopback, with the ports of {@link Ports#of}. */

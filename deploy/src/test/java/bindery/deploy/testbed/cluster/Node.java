@@ -1,6 +1,9 @@
 package bindery.deploy.testbed.cluster;
 
+import static org.awaitility.Awaitility.await;
+
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.network.Http;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.model.HostPort;
@@ -22,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.DoubleStream;
 
 /**
@@ -217,6 +221,22 @@ public final class Node implements AutoCloseable {
 
   public String log() {
     return process.log();
+  }
+
+  /** Waits until an assertion about the log holds. A node writes its log asynchronously. */
+  public void awaitLog(Consumer<String> assertion) {
+    await()
+        .atMost(Cluster.TIMEOUT)
+        .pollDelay(Duration.ZERO)
+        .untilAsserted(() -> assertion.accept(log()));
+  }
+
+  /** Starts a feeder that uses only this node; see {@link Feeders#create}. The caller closes it. */
+  public RestartableProcess startFeeder(String name, String... arguments) {
+    RestartableProcess feeder =
+        Feeders.create(program, home, name, List.of(arguments), List.of(this));
+    feeder.start();
+    return feeder;
   }
 
   /** Waits until the node reports ready, and fails with the end of its log otherwise. */
