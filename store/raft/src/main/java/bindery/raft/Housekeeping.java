@@ -8,6 +8,7 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.task.ClockSkewMonitor;
 import bindery.raft.task.ClusterBootstrap;
+import bindery.raft.task.ConnectionStallTask;
 import bindery.raft.task.DiskHealthTask;
 import bindery.raft.task.JobDriver;
 import bindery.raft.task.PartitionTask;
@@ -66,7 +67,10 @@ final class Housekeeping {
     membership = new LocalMembership(parts);
     stepDown = new LeaderStepDown(parts.leadershipTransfer, ratis);
     stallDetector =
-        new ReplicationStallDetector(heartbeats::lastReply, options.timing().election());
+        new ReplicationStallDetector(
+            heartbeats::lastReply,
+            member -> parts.appenders.pendingDeliveries().containsKey(member),
+            options.timing().election());
     barrier = new PeriodicBarrierTask(ratis, store, parts.barriers);
     bootstrap =
         new ClusterBootstrap(
@@ -95,6 +99,8 @@ final class Housekeeping {
             barrier,
             () -> clock.check(parts.clocks, ratis.isLeaderReady()),
             new DivergenceMonitor(parts),
+            new ConnectionStallTask(
+                ratis, parts.appenders, parts.peers, options.timing().election()),
             this::exitIfStalled,
             this::stepDownIfMembersStall,
             new PartitionTask(ratis, parts.peers, parts.connectivity, heartbeats, stepDown));

@@ -58,6 +58,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerService implements GrpcServices.Customizer {
   // The extra slots are for the sender's barriers.
   private static final int FORWARDED_MAX = ProposalDispatcher.IN_FLIGHT_MAX + 16;
+  private static final long KEEPALIVE_SECONDS = 10;
 
   private final MemberAdmission admission;
   private final RevertDetector reverts;
@@ -112,6 +113,9 @@ final class PeerService implements GrpcServices.Customizer {
     // Members ping while they wait for a reply. By default gRPC closes the connection at the third
     // ping within five minutes, and later versions may ping more often.
     server.permitKeepAliveTime(0, TimeUnit.NANOSECONDS).permitKeepAliveWithoutCalls(true);
+    // Ratis never pings, and a connection between two followers is idle until the next election. A
+    // firewall would forget it. The pings also close connections that a member has abandoned.
+    server.keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS);
     // The interceptor added last runs first: the identity check, then admission.
     server.addService(definition()).intercept(new VoteGate(reverts)).intercept(admission);
     return security.secure(server);
@@ -163,9 +167,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -236,7 +242,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();

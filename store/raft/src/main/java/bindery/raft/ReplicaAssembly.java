@@ -33,6 +33,7 @@ import bindery.raft.propose.ReadIndexResponder;
 import bindery.raft.ratis.AppliedIndexWaiters;
 import bindery.raft.ratis.BindingStateMachine;
 import bindery.raft.ratis.CommitIndexNotifier;
+import bindery.raft.ratis.FollowerAppenders;
 import bindery.raft.ratis.HashSnapshotCache;
 import bindery.raft.ratis.LeaderClock;
 import bindery.raft.ratis.LocalLogAppender;
@@ -108,6 +109,7 @@ public final class ReplicaAssembly {
   final RatisEventDispatcher events;
   final LogFiles files;
   final BindingStateMachine stateMachine;
+  final FollowerAppenders appenders = new FollowerAppenders();
   public final RatisServer ratis;
   final ProposalDispatcher proposer;
   final ReadBarriers barriers;
@@ -236,7 +238,7 @@ public final class ReplicaAssembly {
         closer.add(new HashSnapshotCache(store, waiters, timer, HashSnapshotCache.RETENTION));
 
     // The Ratis server and its state machine.
-    CommitIndexNotifier commitNotifier = new CommitIndexNotifier();
+    CommitIndexNotifier commitNotifier = appenders.commitNotifier();
     events = new RatisEventDispatcher(store, checkpointFetcher, knownMembers, fatal);
     LeaderClock leaderClock = new LeaderClock(clocks);
     files = LogFiles.open(directory, options.snapshots());
@@ -249,7 +251,7 @@ public final class ReplicaAssembly {
         new PeerService(
             admission, reverts, checkpoints, progress, clocks, security, identity.isJoining());
     lastQueries = service.lastQueries();
-    ratis = RatisServer.create(options, directory, stateMachine, service, security, commitNotifier);
+    ratis = RatisServer.create(options, directory, stateMachine, service, security, appenders);
     closer.add(files.metadataRepair()::run);
     closer.add(ratis::close);
     closer.add(files.metadataRepair()::run); // also before the close, which can hang

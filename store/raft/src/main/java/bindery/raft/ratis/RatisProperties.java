@@ -29,8 +29,7 @@ final class RatisProperties {
   // Ratis preallocates this much at a time, and Linux (ext4 since 6.16) may rewrite all of it with
   // each fsync, however small the entry.
   private static final SizeInBytes PREALLOCATED_BYTES = SizeInBytes.valueOf(16L << 10);
-  // The limit of one append request, and so of one entry. A follower holds up to eight requests on
-  // its heap while it writes them.
+  // The limit of one append request, and so of one entry. FollowerAppender sends smaller requests.
   private static final SizeInBytes APPEND_BYTES = SizeInBytes.valueOf(1L << 20);
 
   private RatisProperties() {}

@@ -80,7 +80,7 @@ public final class RatisServer implements Leadership {
       StateMachine stateMachine,
       GrpcServices.Customizer portCustomizer,
       PeerSecurity security,
-      CommitIndexNotifier commitNotifier)
+      FollowerAppenders appenders)
       throws IOException {
     ReplicaOptions.MemberIdentity identity = options.identity();
     UUID id = directory.marker().group();
@@ -101,7 +101,7 @@ public final class RatisServer implements Leadership {
     GrpcConfigKeys.Server.setServicesCustomizer(parameters, portCustomizer);
     security.secure(parameters);
     RaftProperties settings = RatisProperties.create(options, listen, directory);
-    commitNotifier.attach(settings, parameters);
+    appenders.attach(settings, parameters);
     RaftGroupId group = RaftGroupId.valueOf(id);
     RaftServer server =
         RaftServer.newBuilder()
@@ -279,10 +279,27 @@ public final class RatisServer implements Leadership {
    * again. Blocks for a few seconds if an old connection hangs.
    */
   public void reconnect(String member) {
+    // Ratis gives running calls 3 s to finish. That only helps the votes of an election.
+    if (leader().isPresent()) {
+      channels(member).ifPresent(RatisTransport.Channels::abort);
+    }
     server
         .getServerRpc()
         .handleException(
             RaftPeerId.valueOf(member), new IOException("reconnecting to member " + member), true);
+  }
+
+  /** Returns whether Ratis has an established connection to a member, working or not. */
+  public boolean isConnected(String member) {
+    return channels(member).filter(RatisTransport.Channels::isConnected).isPresent();
+  }
+
+  private Optional<RatisTransport.Channels> channels(String member) {
+    return Optional.ofNullable(
+            division()
+                .getRaftConf()
+                .getPeer(RaftPeerId.valueOf(member), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER))
+        .flatMap(peer -> RatisTransport.channels(server, peer));
   }
 
   /**

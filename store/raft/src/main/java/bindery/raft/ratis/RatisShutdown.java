@@ -3,11 +3,9 @@ package bindery.raft.ratis;
 import bindery.base.DaemonThreads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.lang.reflect.Field;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
@@ -41,7 +39,7 @@ final class RatisShutdown {
             });
     Thread thread = new DaemonThreads("ratis-close-" + server.getId()).newThread(closing);
     thread.start();
-    EventLoopGroup eventLoop = clientEventLoop(server);
+    EventLoopGroup eventLoop = RatisTransport.clientEventLoop(server);
     try {
       while (thread.isAlive() && !(eventLoop.isShuttingDown() && isClosed(division))) {
         thread.join(POLL_MILLIS);
@@ -68,17 +66,5 @@ final class RatisShutdown {
 
   private static boolean isClosed(Optional<DivisionInfo> division) {
     return division.isPresent() && division.get().getLifeCycleState() == LifeCycle.State.CLOSED;
-  }
-
-  private static EventLoopGroup clientEventLoop(RaftServer server) {
-    try {
-      Field field = GrpcServicesImpl.class.getDeclaredField("clientWorkers");
-      field.setAccessible(true);
-      return (EventLoopGroup) field.get(server.getServerRpc());
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "cannot find the event loop of the Raft server (expected the internals of Ratis 3.3.0)",
-          e);
-    }
   }
 }

@@ -6,10 +6,12 @@ import bindery.raft.peer.PeerHeartbeats;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,7 +23,10 @@ import org.slf4j.LoggerFactory;
  * leader ends them. A follower counts as stalled after ten election timeouts (at least 10 s),
  * unless it is fetching a checkpoint or reports a bad disk. The timeout doubles with each
  * detection, up to ten minutes, since moving leadership does not help a follower with a slow disk.
- * It resets after an hour without a stall. Not thread-safe.
+ * It resets after an hour without a stall.
+ *
+ * <p>If the entries do not even reach the follower, another leader helps only if it has a better
+ * network path. So each node reports such a stall once. Not thread-safe.
  */
 public final class ReplicationStallDetector {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicationStallDetector.class);
@@ -33,6 +38,9 @@ public final class ReplicationStallDetector {
 
   private final Function<String, Optional<PeerHeartbeats.Reply>> lastReplies;
   private final Map<String, Position> positions = new HashMap<>();
+  private final Predicate<String> hasUndeliveredEntries;
+  // The applied index of each member at its last reported stall.
+  private final Map<String, Long> reportedIndexes = new HashMap<>();
   private final Duration initialTimeout;
   private Duration timeout;
   private long lastStallNanos;
@@ -41,7 +49,10 @@ public final class ReplicationStallDetector {
   private record Position(long applied, long sinceNanos) {}
 
   public ReplicationStallDetector(
-      Function<String, Optional<PeerHeartbeats.Reply>> lastReplies, Duration electionTimeout) {
+      Function<String, Optional<PeerHeartbeats.Reply>> lastReplies,
+      Predicate<String> hasUndeliveredEntries,
+      Duration electionTimeout) {
+    this.hasUndeliveredEntries = hasUndeliveredEntries;
     this.lastReplies = lastReplies;
     Duration tenTimeouts = electionTimeout.multipliedBy(10);
     initialTimeout = tenTimeouts.compareTo(TIMEOUT_MIN) > 0 ? tenTimeouts : TIMEOUT_MIN;
@@ -65,9 +76,11 @@ public final class ReplicationStallDetector {
       Progress progress = reply.get().progress();
       long applied = progress.getAppliedIndex();
       Position before = positions.get(other);
+      boolean isReportedNetworkFault =
+          Objects.equals(reportedIndexes.get(other), applied) && hasUndeliveredEntries.test(other);
       if (before == null || before.applied() != applied || !isBehind(progress, committed)) {
         positions.put(other, new Position(applied, nowNanos));
-      } else if (nowNanos - before.sinceNanos() > timeout.toNanos()) {
+      } else if (nowNanos - before.sinceNanos() > timeout.toNanos() && !isReportedNetworkFault) {
         LOG.warn(
             "event=member-stands-still the applied index of member {} has been stuck at {}"
                 + " for {} s while the commit index is {}; transferring leadership to restart"
@@ -77,6 +90,7 @@ public final class ReplicationStallDetector {
             timeout.toSeconds(),
             committed);
         stalled.add(other);
+        reportedIndexes.put(other, applied);
       }
     }
     if (stalled.isEmpty()) {

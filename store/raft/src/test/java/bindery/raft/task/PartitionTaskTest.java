@@ -7,9 +7,7 @@ import bindery.model.HostPort;
 import bindery.raft.DroppingProxy;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
-import bindery.raft.TestReplicaOptions;
 import bindery.raft.model.ReplicaOptions;
-import bindery.raft.model.ReplicaOptions.MemberIdentity;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -18,17 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests a leader whose port is blocked. {@code deploy/fault} covers cuts between two hosts. */
 final class PartitionTaskTest {
   private static ReplicaOptions withProxyAtN1(ReplicaOptions options, DroppingProxy proxy) {
-    MemberIdentity identity = options.identity();
-    String listen = identity.node().equals("n1") ? proxy.target() : identity.listen();
-    return TestReplicaOptions.with(
-        options,
-        new MemberIdentity(
-            identity.cluster(),
-            identity.node(),
-            identity.dataDirectory(),
-            listen,
-            identity.members(),
-            false));
+    return options.identity().node().equals("n1") ? proxy.inFrontOf(options) : options;
   }
 
   // Only n1 starts elections by itself, so any other leader is the result of a transfer.

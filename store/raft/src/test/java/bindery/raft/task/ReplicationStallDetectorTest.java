@@ -17,9 +17,12 @@ class ReplicationStallDetectorTest {
   private static final long COMMITTED = 100;
 
   private final Map<String, PeerHeartbeats.Reply> replies = new HashMap<>();
+  private boolean hasUndeliveredEntries;
   private final ReplicationStallDetector detector =
       new ReplicationStallDetector(
-          name -> Optional.ofNullable(replies.get(name)), Duration.ofMillis(500));
+          name -> Optional.ofNullable(replies.get(name)),
+          name -> hasUndeliveredEntries,
+          Duration.ofMillis(500));
 
   @Test
   void findStalled_followerStuck_reportsItAfterTimeout() {
@@ -35,6 +38,18 @@ class ReplicationStallDetectorTest {
     followerStalledAt(12, 90, false);
     assertThat(followerStalledAt(31, 90, false)).isFalse();
     assertThat(followerStalledAt(33, 90, false)).isTrue();
+  }
+
+  @Test
+  void findStalled_entriesDoNotReachTheFollower_reportsEachStallOnce() {
+    hasUndeliveredEntries = true;
+    followerStalledAt(0, 90, false);
+    assertThat(followerStalledAt(11, 90, false)).isTrue();
+    followerStalledAt(12, 90, false);
+    assertThat(followerStalledAt(1_000, 90, false)).isFalse();
+
+    followerStalledAt(1_001, 91, false);
+    assertThat(followerStalledAt(1_100, 91, false)).isTrue();
   }
 
   @Test

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a log appender loses no wake-up. */
-final class CommitIndexNotifierTest {
+final class PermitSignalTest {
   @Test
   void await_signalledJustBefore_returnsOnce() throws InterruptedException {
-    CommitIndexNotifier.PermitSignal signal = new CommitIndexNotifier.PermitSignal();
+    PermitSignal signal = new PermitSignal();
 
     signal.signal();
     signal.signal();

@@ -1,0 +1,64 @@
+package bindery.raft.ratis;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Forwards a log appender's calls to Ratis's leader state, and passes each append reply to a
+ * listener after Ratis has processed it. A subclass of the appender has no other access to replies.
+ */
+record ReplyListeningLeaderState(LeaderState leader, Consumer<AppendEntriesReplyProto> listener)
+    implements LeaderState {
+  @Override
+  public void onAppendEntriesReply(LogAppender appender, AppendEntriesReplyProto reply) {
+    listener.accept(reply);
+    leader.onAppendEntriesReply(appender, reply);
+  }
+
+  @Override
+  public void restart(LogAppender appender) {
+    leader.restart(appender);
+  }
+
+  @Override
+  public AppendEntriesRequestProto newAppendEntriesRequestProto(
+      FollowerInfo follower,
+      List<LogEntryProto> entries,
+      @Nullable TermIndex previous,
+      long callId) {
+    return leader.newAppendEntriesRequestProto(follower, entries, previous, callId);
+  }
+
+  @Override
+  public void checkHealth(FollowerInfo follower) {
+    leader.checkHealth(follower);
+  }
+
+  @Override
+  public boolean onFollowerTerm(FollowerInfo follower, long followerTerm) {
+    return leader.onFollowerTerm(follower, followerTerm);
+  }
+
+  @Override
+  public void onFollowerCommitIndex(FollowerInfo follower, long commitIndex) {
+    leader.onFollowerCommitIndex(follower, commitIndex);
+  }
+
+  @Override
+  public void onFollowerSuccessAppendEntries(FollowerInfo follower) {
+    leader.onFollowerSuccessAppendEntries(follower);
+  }
+
+  @Override
+  public boolean isFollowerBootstrapping(FollowerInfo follower) {
+    return leader.isFollowerBootstrapping(follower);
+  }
+}

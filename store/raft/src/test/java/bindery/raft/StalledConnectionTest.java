@@ -1,0 +1,57 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests networks in which heartbeats pass, but votes or log entries do not. */
+final class StalledConnectionTest {
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+
+  @Test
+  void election_firewallForgotIdleConnections_succeeds(@TempDir Path directory) throws Exception {
+    try (ProxiedCluster network = new ProxiedCluster(directory)) {
+      TestCluster cluster = network.start(ELECTION_TIMEOUT);
+      // A node connects to the others when it asks for their votes.
+      for (String node : List.of("n1", "n2", "n3")) {
+        cluster.makeLeader(node);
+      }
+      // Longer than the interval of peer heartbeats, whose connections must survive.
+      Duration idle = Duration.ofMillis(2_500);
+      await()
+          .during(idle.plusMillis(500))
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> cluster.failures().isEmpty());
+      network.forEachProxy(proxy -> proxy.forgetConnections(idle));
+
+      cluster.crash("n3");
+
+      assertThat(TestCluster.propose(cluster.get("n1"), TestCluster.link("a")).getRevision())
+          .isPositive();
+      assertThat(cluster.failures()).isEmpty();
+    }
+  }
+
+  @Test
+  void leader_largeEntryReachesNoFollower_stepsDown(@TempDir Path directory) throws Exception {
+    try (ProxiedCluster network = new ProxiedCluster(directory)) {
+      TestCluster cluster = network.start(ELECTION_TIMEOUT);
+      String leader = cluster.leader();
+      Replica follower = cluster.get(leader.equals("n1") ? "n2" : "n1");
+      network.forEachProxy(DroppingProxy::dropLargeWrites);
+
+      var unused = cluster.get(leader).propose(TestCluster.paddedCommand(24 << 10));
+
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .untilAsserted(() -> assertThat(follower.status().leader()).isNotIn(leader, ""));
+      assertThat(TestCluster.propose(follower, TestCluster.link("a")).getRevision()).isPositive();
+      assertThat(cluster.failures()).isEmpty();
+    }
+  }
+}
