@@ -23,10 +23,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ListenableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
+import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -62,6 +66,8 @@ public final class PeerClient implements AutoCloseable {
   private final AtomicInteger connectingTimeouts = new AtomicInteger();
   // Overlapping heartbeats share a round and count as one.
   private final AtomicInteger round = new AtomicInteger();
+  private final AtomicReference<Context.CancellableContext> proposalScope =
+      new AtomicReference<>(Context.ROOT.withCancellation());
 
   public PeerClient(String address, PeerSecurity security) {
     this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT);
@@ -118,14 +124,25 @@ public final class PeerClient implements AutoCloseable {
             ? connectedTimeouts.incrementAndGet() % CONNECTED_TIMEOUTS_MAX == 0
             : connectingTimeouts.incrementAndGet() % CONNECTING_TIMEOUTS_MAX == 0)) {
       channel.enterIdle();
+      // Proposals would stay on the old connection. Their sender retries them on a new stream.
+      proposalScope
+          .getAndSet(Context.ROOT.withCancellation())
+          .cancel(new TimeoutException("the member does not answer heartbeats"));
     }
   }
 
+  /** Opens a stream of proposals, which fails if its connection stops responding. */
   public void propose(ClientResponseObserver<ProposeRequest, ProposeReply> observer) {
     channel.resetConnectBackoff();
-    var unused =
-        ClientCalls.asyncBidiStreamingCall(
-            channel.newCall(PeerMethods.PROPOSE, CallOptions.DEFAULT), observer);
+    CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(new ProposalReplyTracer());
+    proposalScope
+        .get()
+        .run(
+            () -> {
+              var unused =
+                  ClientCalls.asyncBidiStreamingCall(
+                      channel.newCall(PeerMethods.PROPOSE, options), observer);
+            });
   }
 
   CompletableFuture<LastQueriesReply> lastQueries(Duration timeout) {
@@ -224,6 +241,23 @@ public final class PeerClient implements AutoCloseable {
   @Override
   public void close() {
     channel.shutdownNow();
+  }
+
+  /**
+   * Counts the reply to a proposal as proof that the connection works. On a slow line, heartbeats
+   * time out behind the proposals.
+   */
+  private final class ProposalReplyTracer extends ClientStreamTracer.Factory {
+    @Override
+    public ClientStreamTracer newClientStreamTracer(
+        ClientStreamTracer.StreamInfo info, Metadata headers) {
+      return new ClientStreamTracer() {
+        @Override
+        public void inboundMessage(int sequence) {
+          connectedTimeouts.set(0);
+        }
+      };
+    }
   }
 
   private static final class UnaryObserver<T> implements StreamObserver<T> {

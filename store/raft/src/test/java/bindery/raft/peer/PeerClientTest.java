@@ -8,6 +8,8 @@ import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.OpenCheckpoint;
+import bindery.peer.v1.ProposeReply;
+import bindery.peer.v1.ProposeRequest;
 import bindery.raft.BlackholePort;
 import bindery.raft.FakeNameResolver;
 import bindery.raft.TestCluster;
@@ -16,12 +18,16 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCallStreamObserver;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientResponseObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.junit.jupiter.api.Test;
@@ -40,6 +46,8 @@ final class PeerClientTest {
         .addService(
             ServerServiceDefinition.builder(PeerMethods.SERVICE)
                 .addMethod(PeerMethods.HELLO, ServerCalls.asyncUnaryCall(heartbeatHandler))
+                .addMethod(
+                    PeerMethods.PROPOSE, ServerCalls.asyncBidiStreamingCall(ProposalResponder::new))
                 .addMethod(
                     PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(checkpointHandler))
                 .build())
@@ -128,6 +136,85 @@ final class PeerClientTest {
       before.shutdownNow();
       after.shutdownNow();
     }
+  }
+
+  @Test
+  void propose_connectionStopsResponding_failsTheStream() throws Exception {
+    Server member = member((request, reply) -> {}, PeerClientTest::refuse);
+    try (PeerClient client =
+        new PeerClient("127.0.0.1:" + member.getPort(), PeerSecurity.PLAINTEXT)) {
+      Proposals proposals = new Proposals();
+      client.propose(proposals);
+
+      await().until(() -> !isAnswered(client) && proposals.failure.isDone());
+
+      assertThat(proposals.failure.join()).hasMessageContaining("does not answer heartbeats");
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  // On a slow line, heartbeats wait behind the proposals.
+  @Test
+  void propose_heartbeatsTimeOutButProposalsAreAnswered_keepsTheStream() throws Exception {
+    Server member = member((request, reply) -> {}, PeerClientTest::refuse);
+    try (PeerClient client =
+        new PeerClient("127.0.0.1:" + member.getPort(), PeerSecurity.PLAINTEXT)) {
+      Proposals proposals = new Proposals();
+      client.propose(proposals);
+
+      for (int i = 0; i < 5; i++) {
+        proposals.requests.join().onNext(ProposeRequest.getDefaultInstance());
+        assertThat(proposals.replies.tryAcquire(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+            .isTrue();
+        assertThat(isAnswered(client)).isFalse();
+      }
+
+      assertThat(proposals.failure).isNotDone();
+    } finally {
+      member.shutdownNow();
+    }
+  }
+
+  /** Records what happens to a stream of proposals. */
+  private static final class Proposals
+      implements ClientResponseObserver<ProposeRequest, ProposeReply> {
+    final CompletableFuture<StreamObserver<ProposeRequest>> requests = new CompletableFuture<>();
+    final Semaphore replies = new Semaphore(0);
+    final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+
+    @Override
+    public void beforeStart(ClientCallStreamObserver<ProposeRequest> stream) {
+      requests.complete(stream);
+    }
+
+    @Override
+    public void onNext(ProposeReply reply) {
+      replies.release();
+    }
+
+    @Override
+    public void onError(Throwable error) {
+      failure.complete(error);
+    }
+
+    @Override
+    public void onCompleted() {}
+  }
+
+  /** Answers each proposal at once. */
+  private record ProposalResponder(StreamObserver<ProposeReply> replies)
+      implements StreamObserver<ProposeRequest> {
+    @Override
+    public void onNext(ProposeRequest request) {
+      replies.onNext(ProposeReply.getDefaultInstance());
+    }
+
+    @Override
+    public void onError(Throwable error) {}
+
+    @Override
+    public void onCompleted() {}
   }
 
   // The kernel accepts connections for a frozen process.
