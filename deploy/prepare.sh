@@ -142,6 +142,15 @@ need_linters() {
   fi
 }
 
+# need_alertmanager: installs Alertmanager. The tests run their own on loopback, so a newly installed service is turned off.
+need_alertmanager() {
+  command -v prometheus-alertmanager >/dev/null && return
+  need_package prometheus-alertmanager
+  # These fail on a machine without systemd.
+  systemctl disable prometheus-alertmanager 2>/dev/null || true
+  systemctl stop prometheus-alertmanager 2>/dev/null || true
+}
+
 # need_kea: installs the Kea DHCPv6 server and its hook libraries.
 need_kea() {
   need_program kea-dhcp6 kea-dhcp6-server

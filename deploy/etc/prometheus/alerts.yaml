@@ -1,5 +1,5 @@
 # Prometheus alert rules. docs/monitor.md has a runbook for each alert.
-# Scrape every node's HTTP port as the job "bindery".
+# Scrape every node's HTTP port as the job "bindery". alertmanager.yaml has the inhibition rules.
 groups:
   - name: bindery
     rules:
@@ -28,12 +28,12 @@ groups:
           summary: "the cluster has no leader; updates and linearizable queries fail"
           runbook: docs/monitor.md#binderynoleader
       - alert: BinderyClusterUnavailable
-        expr: min by (job) (bindery_cluster_state{state="unavailable"}) == 1
+        expr: min by (job) (bindery_cluster_state{state="unavailable"}) == 1 or max by (job) (up{job="bindery"}) == 0
         for: 1m
         labels:
           severity: critical
         annotations:
-          summary: "every reachable node reports that the cluster is unavailable"
+          summary: "every node is down or reports that the cluster is unavailable"
           runbook: docs/monitor.md#binderyclusterunavailable
       - alert: BinderyClusterDegraded
         expr: max by (job) (bindery_cluster_state{state="degraded"}) == 1
@@ -219,7 +219,8 @@ groups:
           summary: "source {{ $labels.source }} has stopped sending updates"
           runbook: docs/monitor.md#binderysourcesilent
       - alert: BinderySourceIncomplete
-        expr: max by (job, source, warning) (bindery_source_warning{warning=~"server-check|unconfirmed"}) == 1
+        # This rule and the next cover every problem of a source that has no alert of its own.
+        expr: max by (job, source, warning) (label_replace(bindery_problem{source!="", can_cost_routes="true", problem!~"behind|disconnected|silent"}, "warning", "$1", "problem", "(.+)"))
         for: 2m
         labels:
           severity: warning
@@ -227,7 +228,7 @@ groups:
           summary: "answers may lack data of source {{ $labels.source }}; bindery status names the cause"
           runbook: docs/monitor.md#binderysourceincomplete
       - alert: BinderySourceWarning
-        expr: max by (job, source, warning) (bindery_source_warning{warning!~"behind|disconnected|server-check|silent|sweep-held|unconfirmed"}) == 1
+        expr: max by (job, source, warning) (label_replace(bindery_problem{source!="", can_cost_routes="false", problem!="sweep-held"}, "warning", "$1", "problem", "(.+)"))
         for: 30m
         labels:
           severity: warning
@@ -306,6 +307,30 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refused a requestor that is not listed in leasequery.requestors"
           runbook: docs/monitor.md#binderyunknownrequestor
+      - alert: BinderyRequestorFailing
+        expr: max by (job, problem) (bindery_problem{check="requestors", can_cost_routes="true"})
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "a listed router may get no answer ({{ $labels.problem }}); bindery health names it"
+          runbook: docs/monitor.md#binderyrequestorfailing
+      - alert: BinderyConfigRefused
+        expr: max by (job, instance) (bindery_problem{problem="config"})
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} could not restart with its configuration file"
+          runbook: docs/monitor.md#binderyconfigrefused
+      - alert: BinderyLogLinesDropped
+        expr: max by (job, instance) (bindery_problem{problem="log"})
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has dropped log lines"
+          runbook: docs/monitor.md#binderyloglinesdropped
       - alert: BinderyHeapFull
         expr: jvm_memory_used_bytes{job="bindery", area="heap"} / jvm_memory_max_bytes{area="heap"} > 0.95
         for: 15m

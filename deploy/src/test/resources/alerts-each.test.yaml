@@ -27,7 +27,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: critical }
             exp_annotations:
-              summary: "every reachable node reports that the cluster is unavailable"
+              summary: "every node is down or reports that the cluster is unavailable"
               runbook: docs/monitor.md#binderyclusterunavailable
   - name: BinderyClusterDegraded
     interval: 1m
@@ -271,32 +271,80 @@ tests:
   - name: BinderySourceIncomplete
     interval: 1m
     input_series:
-      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="server-check"}', values: '1x2' }
-      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="gap"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="gap", source="kea1", can_cost_routes="true"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="disconnected", source="kea1", can_cost_routes="true"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="certificate", source="kea1", can_cost_routes="false"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="sweep-held", source="kea1", can_cost_routes="false"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="disk", problem="disk", can_cost_routes="false"}', values: '1x2' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="config", problem="config", can_cost_routes="true"}', values: '1x2' }
     alert_rule_test:
       - { eval_time: 1m, alertname: BinderySourceIncomplete }
       - eval_time: 2m
         alertname: BinderySourceIncomplete
         exp_alerts:
-          - exp_labels: { job: bindery, source: kea1, warning: server-check, severity: warning }
+          - exp_labels: { job: bindery, source: kea1, warning: gap, severity: warning }
             exp_annotations:
               summary: "answers may lack data of source kea1; bindery status names the cause"
               runbook: docs/monitor.md#binderysourceincomplete
   - name: BinderySourceWarning
     interval: 1m
     input_series:
-      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="gap"}', values: '1x30' }
-      - { series: 'bindery_source_warning{job="bindery", instance="b", source="kea1", warning="gap"}', values: '0x30' }
-      - { series: 'bindery_source_warning{job="bindery", instance="a", source="kea1", warning="disconnected"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="gap", source="kea1", can_cost_routes="true"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="disconnected", source="kea1", can_cost_routes="true"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="certificate", source="kea1", can_cost_routes="false"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="feed", problem="sweep-held", source="kea1", can_cost_routes="false"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="disk", problem="disk", can_cost_routes="false"}', values: '1x30' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="config", problem="config", can_cost_routes="true"}', values: '1x30' }
     alert_rule_test:
       - { eval_time: 29m, alertname: BinderySourceWarning }
       - eval_time: 30m
         alertname: BinderySourceWarning
         exp_alerts:
-          - exp_labels: { job: bindery, source: kea1, warning: gap, severity: warning }
+          - exp_labels: { job: bindery, source: kea1, warning: certificate, severity: warning }
             exp_annotations:
-              summary: "source kea1 has the warning gap; run bindery status for details"
+              summary: "source kea1 has the warning certificate; run bindery status for details"
               runbook: docs/monitor.md#binderysourcewarning
+  - name: BinderyRequestorFailing
+    interval: 1m
+    input_series:
+      - { series: 'bindery_problem{job="bindery", instance="a", check="requestors", problem="query-failed", can_cost_routes="true"}', values: '1x5' }
+      - { series: 'bindery_problem{job="bindery", instance="b", check="requestors", problem="query-failed", can_cost_routes="true"}', values: '1x5' }
+      - { series: 'bindery_problem{job="bindery", instance="a", check="requestors", problem="unlisted-requestor", can_cost_routes="false"}', values: '1x5' }
+    alert_rule_test:
+      - { eval_time: 4m, alertname: BinderyRequestorFailing }
+      - eval_time: 5m
+        alertname: BinderyRequestorFailing
+        exp_alerts:
+          - exp_labels: { job: bindery, problem: query-failed, severity: warning }
+            exp_annotations:
+              summary: "a listed router may get no answer (query-failed); bindery health names it"
+              runbook: docs/monitor.md#binderyrequestorfailing
+  - name: BinderyConfigRefused
+    interval: 1m
+    input_series:
+      - { series: 'bindery_problem{job="bindery", instance="a", check="config", problem="config", can_cost_routes="true"}', values: '1x2' }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: BinderyConfigRefused }
+      - eval_time: 2m
+        alertname: BinderyConfigRefused
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a could not restart with its configuration file"
+              runbook: docs/monitor.md#binderyconfigrefused
+  - name: BinderyLogLinesDropped
+    interval: 1m
+    input_series:
+      - { series: 'bindery_problem{job="bindery", instance="a", check="log", problem="log", can_cost_routes="false"}', values: '1x1' }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: BinderyLogLinesDropped }
+      - eval_time: 1m
+        alertname: BinderyLogLinesDropped
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: warning }
+            exp_annotations:
+              summary: "a has dropped log lines"
+              runbook: docs/monitor.md#binderyloglinesdropped
   - name: BinderySweepHeld
     interval: 1m
     input_series:
@@ -589,6 +637,20 @@ tests:
             exp_annotations:
               summary: "a has saved no backup in the last 36 hours"
               runbook: docs/monitor.md#binderybackupoverdue
+  - name: the cluster is unavailable once all nodes are down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="bindery", instance="a"}', values: '0x3' }
+      - { series: 'up{job="bindery", instance="b"}', values: '1 1 0 0' }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: BinderyClusterUnavailable }
+      - eval_time: 3m
+        alertname: BinderyClusterUnavailable
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: critical }
+            exp_annotations:
+              summary: "every node is down or reports that the cluster is unavailable"
+              runbook: docs/monitor.md#binderyclusterunavailable
   - name: one node that is cut off does not make the cluster unavailable
     interval: 1m
     input_series:

@@ -1,6 +1,7 @@
 package bindery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
 import bindery.FreePorts;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -72,7 +74,12 @@ final class MonitoringFilesTest {
                     "kea-ha.listen", listen,
                     "kea-ha.urls", kea.uri().toString()))) {
       node.registerSource("kea");
-      metrics = node.get("/metrics");
+      // The metric of problems has a series only while there is one.
+      Files.writeString(tls.certificate(), "not a certificate");
+      metrics =
+          await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> node.get("/metrics"), text -> text.contains("bindery_problem{"));
     }
     // A failed backup writes the same metrics as a successful one.
     Path backup = directory.resolve("backup.prom");

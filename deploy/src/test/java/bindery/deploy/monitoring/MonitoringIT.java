@@ -302,6 +302,10 @@ final class MonitoringIT {
           .untilAsserted(() -> assertThat(get(1, path).body()).contains(unlinked));
       assertThat(getThroughProxy(path).body()).contains("unknown links").doesNotContain(unlinked);
     }
+    tab.awaitText("#state", "Routers may lack routes", "unknown-link", "bindery link put");
+    assertThat(get(2, "/metrics").body())
+        .contains(
+            "bindery_problem{can_cost_routes=\"true\",check=\"feed\",problem=\"unknown-link\"");
     for (String path :
         List.of(
             "leases-spreadsheet?value=" + unlinked, "history-spreadsheet?address=" + unlinked)) {
@@ -341,7 +345,7 @@ final class MonitoringIT {
     assertThat(result.exitCode()).isEqualTo(3);
     assertThat(result.err())
         .contains("node n2: cannot commit to the Raft log: ")
-        .contains("no connection");
+        .contains("no connection", ", can cost routes]");
     tab.awaitText(
         "#state", "Cluster unavailable", "Not ready", "Unknown", "systemctl status bindery");
     tab.awaitText("#sources", "unknown");

@@ -19,8 +19,6 @@ function showVerdict(tone, verdict, reason) {
   document.title = [verdict, lastStatus?.node, "Bindery"].filter(Boolean).join(" - ");
 }
 
-const PROBLEMS_SHOWN_MAX = 10;
-
 function headline(status) {
   const state = STATES[status.cluster_state];
   if (state === STATES.unavailable) return state;
@@ -41,10 +39,7 @@ function problemItem(problem) {
 
 function showProblems(problems) {
   const worstFirst = [...problems].sort((first, second) => second.can_cost_routes - first.can_cost_routes);
-  const items = worstFirst.slice(0, PROBLEMS_SHOWN_MAX).map(problemItem);
-  const omitted = problems.length - items.length;
-  if (omitted > 0) items.push(element("li", "", `bindery health lists ${plural(omitted, "more problem")}.`));
-  update(byId("problems"), ...items);
+  update(byId("problems"), ...worstFirst.map(problemItem));
 }
 
 const total = (label, value, tone) =>

@@ -61,6 +61,13 @@ public final class PrometheusProcess implements AutoCloseable {
    */
   public static PrometheusProcess start(Path directory, Path rules, Map<String, List<String>> jobs)
       throws IOException {
+    return start(directory, rules, jobs, "");
+  }
+
+  /** Starts Prometheus with further top-level configuration, without waiting for it. */
+  public static PrometheusProcess start(
+      Path directory, Path rules, Map<String, List<String>> jobs, String moreConfig)
+      throws IOException {
     StringBuilder config =
         new StringBuilder(
             """
@@ -74,6 +81,7 @@ public final class PrometheusProcess implements AutoCloseable {
             config.append(
                 "- { job_name: %s, static_configs: [ { targets: [ \"%s\" ] } ] }\n"
                     .formatted(job, String.join("\", \"", targets))));
+    config.append(moreConfig);
     RestartableProcess process =
         new RestartableProcess(
             "prometheus",

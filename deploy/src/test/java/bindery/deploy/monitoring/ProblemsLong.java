@@ -1,0 +1,268 @@
+package bindery.deploy.monitoring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.FreePorts;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.monitoring.AlertmanagerProcess;
+import bindery.deploy.testbed.monitoring.BrowserTab;
+import bindery.deploy.testbed.monitoring.PrometheusProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.sun.net.httpserver.HttpServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Causes the problems that can cost routes in three packaged nodes, and finds each in {@code
+ * bindery health}, in the console's banner, and as a firing alert. Then it kills two nodes, and
+ * counts the pages. All delays are the real ones, so it takes about ten minutes.
+ */
+final class ProblemsLong {
+  private static final Duration TIMEOUT = Duration.ofMinutes(8);
+  private static final String ROUTER = "127.0.0.2";
+  private static final String STRANGER = "127.0.0.3";
+  private static final List<String> SOURCE_PROBLEMS =
+      List.of(
+          "no-relays",
+          "no-relay-ids",
+          "subnet-ids",
+          "unknown-link",
+          "fight",
+          "differs",
+          "partly-fed",
+          "gap",
+          "unreported",
+          "unconfirmed",
+          "server-check",
+          "duplicate-feeder");
+
+  private record Member(String name, String raft, String api, int httpPort, int leasequeryPort) {
+    String http() {
+      return "127.0.0.1:" + httpPort;
+    }
+  }
+
+  private final Path directory;
+  private final PackagedProgram program;
+  private final List<Member> members = new ArrayList<>();
+  private final List<RestartableProcess> nodes = new ArrayList<>();
+  private final List<String> pages = new CopyOnWriteArrayList<>();
+  private final HttpServer pager;
+
+  ProblemsLong(@TempDir Path directory) throws Exception {
+    this.directory = directory;
+    program = PackagedProgram.unpack(directory);
+    for (String name : List.of("n1", "n2", "n3")) {
+      members.add(
+          new Member(
+              name,
+              FreePorts.nextAddress(),
+              FreePorts.nextAddress(),
+              FreePorts.next(),
+              FreePorts.next()));
+    }
+    pager = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    pager.createContext(
+        "/",
+        exchange -> {
+          pages.add(
+              new ObjectMapper()
+                  .readTree(exchange.getRequestBody())
+                  .at("/groupLabels/alertname")
+                  .asText());
+          exchange.sendResponseHeaders(200, -1);
+          exchange.close();
+        });
+    pager.start();
+  }
+
+  @AfterEach
+  void stop() {
+    nodes.forEach(RestartableProcess::close);
+    pager.stop(0);
+  }
+
+  @Test
+  void eachProblem_isInHealthBannerAndAlerts_andLostQuorumPagesOnce() throws Exception {
+    startCluster();
+    Member first = members.get(0);
+    try (AlertmanagerProcess alertmanager = startAlertmanager();
+        PrometheusProcess prometheus = startPrometheus(alertmanager);
+        FaultyFeeders feeders = new FaultyFeeders(first.api());
+        BrowserTab tab =
+            BrowserTab.open(directory.resolve("browser"), "http://" + first.http() + "/")) {
+      tab.awaitText("#verdict", "Cluster healthy");
+      causeProblems(feeders);
+      checkProblems(prometheus, tab);
+
+      bindery("settings", "set", "--source-silent-after=5s");
+      awaitFiring(prometheus, "SourceSilent", "source='silent'");
+      assertShown(tab, List.of("silent"));
+      await().atMost(TIMEOUT).until(() -> pages.contains("BinderySourceSilent"));
+
+      Set<String> earlierPages = Set.copyOf(pages);
+      nodes.get(1).kill();
+      nodes.get(2).kill();
+      // This is the last critical alert. It fires after 2 minutes, and would page 30 s later.
+      awaitSeries(prometheus, "time() - ALERTS_FOR_STATE{alertname='BinderyNotReady'} > 165");
+      assertShown(tab, List.of("quorum", "read-barrier"));
+      assertThat(pages)
+          .filteredOn(page -> !earlierPages.contains(page))
+          .containsExactly("BinderyNoLeader");
+    }
+  }
+
+  // The problems of requestors arise at n2, to show that n1 lists them too.
+  private void causeProblems(FaultyFeeders feeders) throws IOException {
+    bindery("link", "put", "a", "2001:db8:a::/64");
+    bindery("link", "put", "b", "2001:db8:b::/64", "--subnet=subnet-ids:2");
+    bindery("link", "put", "c", "2001:db8:c::/64");
+    feeders.importLeases();
+    queryByRelayId(ROUTER);
+    feeders.startFeeders();
+    bindery("link", "delete", "c");
+
+    connect(STRANGER).close();
+    configure(members.get(0), "{ from: '2001:db8:fe::8', always_send: [47] }");
+    configure(members.get(1), "'2001:db8:fe::8'");
+  }
+
+  private void checkProblems(PrometheusProcess prometheus, BrowserTab tab) throws Exception {
+    awaitFiring(prometheus, "SourceBehind", "source='behind'");
+    awaitFiring(prometheus, "SourceDisconnected", "source='disconnected'");
+    for (String name : SOURCE_PROBLEMS) {
+      awaitFiring(prometheus, "SourceIncomplete", "source='%1$s', warning='%1$s'".formatted(name));
+    }
+    awaitFiring(prometheus, "ConfigRefused", "");
+    awaitFiring(prometheus, "RequestorFailing", "problem='query-failed'");
+    awaitFiring(prometheus, "RequestorFailing", "problem='requestors-differ'");
+    assertShown(tab, SOURCE_PROBLEMS);
+    assertShown(
+        tab, List.of("behind", "disconnected", "config", "query-failed", "requestors-differ"));
+    tab.awaitText(
+        "#state", "Routers may lack routes", ROUTER, STRANGER, "2001:db8:fe::8 (listed on n2)");
+    tab.screenshot(Path.of("target", "console-problems.png"));
+  }
+
+  private void assertShown(BrowserTab tab, List<String> names) {
+    String health = program.run("health", "--server", members.get(0).api()).err();
+    for (String name : names) {
+      assertThat(health).contains("[" + name + ", can cost routes]");
+      tab.awaitTrue(
+          "[...document.querySelectorAll('#state.bad .badge.bad')].some(badge => badge.textContent == '%s')"
+              .formatted(name));
+    }
+  }
+
+  private static void awaitFiring(PrometheusProcess prometheus, String alert, String labels) {
+    awaitSeries(
+        prometheus,
+        "ALERTS{alertstate='firing', alertname='Bindery%s', %s}".formatted(alert, labels));
+  }
+
+  private static void awaitSeries(PrometheusProcess prometheus, String expression) {
+    await(expression)
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(() -> !prometheus.query(expression).isEmpty());
+  }
+
+  private void bindery(String... arguments) {
+    program.runSuccessfully(
+        Stream.concat(Stream.of(arguments), Stream.of("--server", members.get(0).api()))
+            .toArray(String[]::new));
+  }
+
+  private Socket connect(String from) throws IOException {
+    return new Socket("127.0.0.1", members.get(1).leasequeryPort(), InetAddress.getByName(from), 0);
+  }
+
+  private void queryByRelayId(String from) throws IOException {
+    String clientId = "0001000a00030001020000000001";
+    String query = "002c001f03" + "00".repeat(16) + "0035000a00030001020000000001";
+    try (Socket socket = connect(from)) {
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket.getOutputStream().write(HexFormat.of().parseHex("00350e000001" + clientId + query));
+      assertThat(socket.getInputStream().read()).isNotNegative();
+    }
+  }
+
+  private Path configFile(Member member) {
+    return directory.resolve(member.name() + ".yaml");
+  }
+
+  private void configure(Member member, String moreRequestors) throws IOException {
+    Files.writeString(
+        configFile(member),
+        "leasequery: { requestors: [ %s, %s ] }\n".formatted(ROUTER, moreRequestors));
+  }
+
+  private void startCluster() throws IOException {
+    String all =
+        members.stream()
+            .map(each -> each.name() + "=" + each.raft())
+            .collect(Collectors.joining(","));
+    for (Member member : members) {
+      configure(member, "");
+      List<String> command =
+          program.commandLine(
+              "node",
+              "--config=" + configFile(member),
+              "--node=" + member.name(),
+              "--members=" + all,
+              "--data=" + directory.resolve(member.name()),
+              "--api-listen=" + member.api(),
+              "--http-listen=" + member.http(),
+              "--leasequery-listen=127.0.0.1:" + member.leasequeryPort(),
+              // The faulty feeders do not reconnect after an election.
+              "--raft-election-timeout=5s");
+      RestartableProcess node =
+          new RestartableProcess(
+              member.name(), command, Map.of(), directory.resolve(member.name() + ".log"));
+      nodes.add(node);
+      node.start();
+    }
+    members.forEach(member -> ReadinessPoller.awaitReady(member.httpPort()));
+  }
+
+  private AlertmanagerProcess startAlertmanager() throws IOException {
+    String receiver = "- name: bindery-critical\n";
+    String webhook =
+        "    webhook_configs: [ { url: 'http://127.0.0.1:%d/' } ]\n"
+            .formatted(pager.getAddress().getPort());
+    String packaged = Files.readString(program.home().resolve("etc/prometheus/alertmanager.yaml"));
+    return new AlertmanagerProcess(
+        directory,
+        Files.writeString(
+            directory.resolve("alertmanager.yaml"),
+            packaged.replace(receiver, receiver + webhook)));
+  }
+
+  private PrometheusProcess startPrometheus(AlertmanagerProcess alertmanager) throws IOException {
+    return PrometheusProcess.start(
+        directory,
+        program.home().resolve("etc/prometheus/alerts.yaml"),
+        Map.of("bindery", members.stream().map(Member::http).toList()),
+        "alerting: { alertmanagers: [ { static_configs: [ { targets: [ '%s' ] } ] } ] }\n"
+            .formatted(alertmanager.address()));
+  }
+}
