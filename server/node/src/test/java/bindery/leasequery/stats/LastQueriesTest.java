@@ -68,4 +68,15 @@ final class LastQueriesTest {
                 .setOutcome("cut_off")
                 .build());
   }
+
+  @Test
+  void failedQuery_keepsTheTimeOfTheLastAnswerOrActiveMessage() {
+    InetAddress relay = InetAddress.getLoopbackAddress();
+    table.record(relay, () -> query(1), 100);
+    table.record(relay, () -> query(2), 0);
+    assertThat(table.list()).containsExactly(query(2).toBuilder().setAnsweredMillis(100).build());
+
+    table.recordProgress(relay, () -> query(3), 200);
+    assertThat(table.list()).containsExactly(query(2).toBuilder().setAnsweredMillis(200).build());
+  }
 }

@@ -77,10 +77,13 @@ final class ConfigReloaderTest {
       assertThat(reloader).isNotNull();
       write("'::1', relay1", 10);
       await().atMost(Duration.ofSeconds(60)).until(() -> hasLogged("event=config_refused"));
+      await().atMost(Duration.ofSeconds(60)).until(() -> reloader.problem().isPresent());
+      assertThat(reloader.problem().orElseThrow()).contains("relay1", file.toString());
       assertThat(applied).isEmpty();
 
       write("'::1', '192.0.2.7'", 10);
       await().atMost(Duration.ofSeconds(60)).until(() -> !applied.isEmpty());
+      await().atMost(Duration.ofSeconds(60)).until(() -> reloader.problem().isEmpty());
       assertThat(applied)
           .containsExactly(List.of(RequestorRule.of("::1"), RequestorRule.of("192.0.2.7")));
       assertThat(hasLogged("event=config_changed")).isFalse();
@@ -132,7 +135,19 @@ final class ConfigReloaderTest {
       assertThat(reloader).isNotNull();
       Files.delete(file);
       await().atMost(Duration.ofSeconds(60)).until(() -> hasLogged("event=config_gone"));
+      assertThat(reloader.problem().orElseThrow()).contains("no longer exists");
       assertThat(applied).isEmpty();
+    }
+  }
+
+  @Test
+  void reload_namesAMissingCertificate_isAProblem() throws Exception {
+    write("'::1'", 10);
+    try (ConfigReloader reloader = startReloader()) {
+      replaceFile(
+          "tls: { ca: %1$s, cert: %1$s, key: %1$s }".formatted(file.resolveSibling("typo.pem")));
+      await().atMost(Duration.ofSeconds(60)).until(() -> reloader.problem().isPresent());
+      assertThat(reloader.problem().orElseThrow()).contains("typo.pem");
     }
   }
 }
