@@ -3,13 +3,13 @@ package bindery.deploy.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.FreePorts;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.monitoring.AlertmanagerProcess;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import bindery.deploy.testbed.monitoring.PrometheusProcess;
-import bindery.deploy.testbed.process.RestartableProcess;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
@@ -19,13 +19,11 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ProblemsLong {
   private static final Duration TIMEOUT = Duration.ofMinutes(8);
+  private static final String REQUESTORS = "leasequery.requestors";
   private static final String ROUTER = "127.0.0.2";
   private static final String STRANGER = "127.0.0.3";
   private static final List<String> SOURCE_PROBLEMS =
@@ -55,31 +54,20 @@ final class ProblemsLong {
           "server-check",
           "duplicate-feeder");
 
-  private record Member(String name, String raft, String api, int httpPort, int leasequeryPort) {
-    String http() {
-      return "127.0.0.1:" + httpPort;
-    }
-  }
-
   private final Path directory;
   private final PackagedProgram program;
-  private final List<Member> members = new ArrayList<>();
-  private final List<RestartableProcess> nodes = new ArrayList<>();
+  private final Cluster cluster;
   private final List<String> pages = new CopyOnWriteArrayList<>();
   private final HttpServer pager;
 
   ProblemsLong(@TempDir Path directory) throws Exception {
     this.directory = directory;
     program = PackagedProgram.unpack(directory);
-    for (String name : List.of("n1", "n2", "n3")) {
-      members.add(
-          new Member(
-              name,
-              FreePorts.nextAddress(),
-              FreePorts.nextAddress(),
-              FreePorts.next(),
-              FreePorts.next()));
-    }
+    cluster =
+        Cluster.onLoopback(program, directory, 3, Ports.freeBase())
+            .set(REQUESTORS, List.of(ROUTER))
+            // The faulty feeders do not reconnect after an election.
+            .set("raft.election-timeout", "5s");
     pager = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     pager.createContext(
         "/",
@@ -97,19 +85,19 @@ final class ProblemsLong {
 
   @AfterEach
   void stop() {
-    nodes.forEach(RestartableProcess::close);
+    cluster.close();
     pager.stop(0);
   }
 
   @Test
   void eachProblem_isInHealthBannerAndAlerts_andLostQuorumPagesOnce() throws Exception {
-    startCluster();
-    Member first = members.get(0);
+
+    Node first = cluster.start().node(1);
     try (AlertmanagerProcess alertmanager = startAlertmanager();
         PrometheusProcess prometheus = startPrometheus(alertmanager);
-        FaultyFeeders feeders = new FaultyFeeders(first.api());
+        FaultyFeeders feeders = new FaultyFeeders(first.apiAddress());
         BrowserTab tab =
-            BrowserTab.open(directory.resolve("browser"), "http://" + first.http() + "/")) {
+            BrowserTab.open(directory.resolve("browser"), "http://" + first.httpAddress() + "/")) {
       tab.awaitText("#verdict", "Cluster healthy");
       causeProblems(feeders);
       checkProblems(prometheus, tab);
@@ -120,8 +108,8 @@ final class ProblemsLong {
       await().atMost(TIMEOUT).until(() -> pages.contains("BinderySourceSilent"));
 
       Set<String> earlierPages = Set.copyOf(pages);
-      nodes.get(1).kill();
-      nodes.get(2).kill();
+      cluster.node(2).kill();
+      cluster.node(3).kill();
       // This is the last critical alert. It fires after 2 minutes, and would page 30 s later.
       awaitSeries(prometheus, "time() - ALERTS_FOR_STATE{alertname='BinderyNotReady'} > 165");
       assertShown(tab, List.of("quorum", "read-barrier"));
@@ -142,8 +130,8 @@ final class ProblemsLong {
     bindery("link", "delete", "c");
 
     connect(STRANGER).close();
-    configure(members.get(0), "{ from: '2001:db8:fe::8', always_send: [47] }");
-    configure(members.get(1), "'2001:db8:fe::8'");
+    cluster.node(1).set("leasequery.misspelt", true).writeConfig();
+    cluster.node(2).set(REQUESTORS, List.of(ROUTER, "2001:db8:fe::8")).writeConfig();
   }
 
   private void checkProblems(PrometheusProcess prometheus, BrowserTab tab) throws Exception {
@@ -164,7 +152,7 @@ final class ProblemsLong {
   }
 
   private void assertShown(BrowserTab tab, List<String> names) {
-    String health = program.run("health", "--server", members.get(0).api()).err();
+    String health = program.run("health", "--server", cluster.node(1).apiAddress()).err();
     for (String name : names) {
       assertThat(health).contains("[" + name + ", can cost routes]");
       tab.awaitTrue(
@@ -188,12 +176,13 @@ final class ProblemsLong {
 
   private void bindery(String... arguments) {
     program.runSuccessfully(
-        Stream.concat(Stream.of(arguments), Stream.of("--server", members.get(0).api()))
+        Stream.concat(Stream.of(arguments), Stream.of("--server", cluster.node(1).apiAddress()))
             .toArray(String[]::new));
   }
 
   private Socket connect(String from) throws IOException {
-    return new Socket("127.0.0.1", members.get(1).leasequeryPort(), InetAddress.getByName(from), 0);
+    return new Socket(
+        "127.0.0.1", cluster.node(2).leasequeryPort(), InetAddress.getByName(from), 0);
   }
 
   private void queryByRelayId(String from) throws IOException {
@@ -204,44 +193,6 @@ final class ProblemsLong {
       socket.getOutputStream().write(HexFormat.of().parseHex("00350e000001" + clientId + query));
       assertThat(socket.getInputStream().read()).isNotNegative();
     }
-  }
-
-  private Path configFile(Member member) {
-    return directory.resolve(member.name() + ".yaml");
-  }
-
-  private void configure(Member member, String moreRequestors) throws IOException {
-    Files.writeString(
-        configFile(member),
-        "leasequery: { requestors: [ %s, %s ] }\n".formatted(ROUTER, moreRequestors));
-  }
-
-  private void startCluster() throws IOException {
-    String all =
-        members.stream()
-            .map(each -> each.name() + "=" + each.raft())
-            .collect(Collectors.joining(","));
-    for (Member member : members) {
-      configure(member, "");
-      List<String> command =
-          program.commandLine(
-              "node",
-              "--config=" + configFile(member),
-              "--node=" + member.name(),
-              "--members=" + all,
-              "--data=" + directory.resolve(member.name()),
-              "--api-listen=" + member.api(),
-              "--http-listen=" + member.http(),
-              "--leasequery-listen=127.0.0.1:" + member.leasequeryPort(),
-              // The faulty feeders do not reconnect after an election.
-              "--raft-election-timeout=5s");
-      RestartableProcess node =
-          new RestartableProcess(
-              member.name(), command, Map.of(), directory.resolve(member.name() + ".log"));
-      nodes.add(node);
-      node.start();
-    }
-    members.forEach(member -> ReadinessPoller.awaitReady(member.httpPort()));
   }
 
   private AlertmanagerProcess startAlertmanager() throws IOException {
@@ -261,7 +212,7 @@ final class ProblemsLong {
     return PrometheusProcess.start(
         directory,
         program.home().resolve("etc/prometheus/alerts.yaml"),
-        Map.of("bindery", members.stream().map(Member::http).toList()),
+        Map.of("bindery", cluster.nodes().stream().map(Node::httpAddress).toList()),
         "alerting: { alertmanagers: [ { static_configs: [ { targets: [ '%s' ] } ] } ] }\n"
             .formatted(alertmanager.address()));
   }

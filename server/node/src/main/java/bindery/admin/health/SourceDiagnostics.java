@@ -335,7 +335,7 @@ public final class SourceDiagnostics {
           "has "
               + (report.getTruncated() ? "at least " : "")
               + Plural.of(leases.getCount(), "live lease")
-              + " without a link",
+              + " on unknown links",
           "queries by link do not find leases such as " + leases.getExample());
     }
   }

@@ -83,7 +83,7 @@ final class SourceDiagnosticsTest {
     assertThat(causesAfterSearch())
         .singleElement()
         .asString()
-        .contains("source kea has 2 live leases without a link", "2001:db8:a::1");
+        .contains("source kea has 2 live leases on unknown links", "2001:db8:a::1");
 
     store.runUntil(QueryStoreFixture.NOW + 700).tick();
     assertThat(causesAfterSearch()).isEmpty();
