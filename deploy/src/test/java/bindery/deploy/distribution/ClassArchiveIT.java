@@ -3,11 +3,14 @@ package bindery.deploy.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,19 +29,16 @@ final class ClassArchiveIT {
       throws Exception {
     Path classLoadLog = directory.resolve("loaded");
     Path output = directory.resolve("said");
-    List<String> environment =
-        List.of(
-            "BINDERY_JAVA_OPTS=-Xlog:class+load:file=" + classLoadLog,
-            "BINDERY_SERVER=127.0.0.1:" + (DevClusterProcess.freeBasePort() + 2));
+    Map<String, String> environment =
+        new HashMap<>(RestartableProcess.javaOptions("-Xlog:class+load:file=" + classLoadLog));
+    environment.put("BINDERY_SERVER", "127.0.0.1:" + (Ports.freeBase() + 2));
 
-    Process status = PackagedProgram.unpack(directory).start(output, environment, "status");
-    try {
-      assertThat(status.waitFor(2, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      status.destroyForcibly();
-    }
+    int exitCode =
+        PackagedProgram.unpack(directory)
+            .start(output, environment, "status")
+            .awaitExit(Duration.ofMinutes(2));
 
-    assertThat(status.exitValue()).as(Files.readString(output)).isEqualTo(EXIT_UNREACHABLE);
+    assertThat(exitCode).as(Files.readString(output)).isEqualTo(EXIT_UNREACHABLE);
     List<String> classes = Files.readAllLines(classLoadLog);
     assertThat(classes)
         .filteredOn(line -> !line.contains("source: shared objects file"))

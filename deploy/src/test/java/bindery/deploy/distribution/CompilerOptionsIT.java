@@ -21,8 +21,11 @@ final class CompilerOptionsIT {
     Path directory = Files.createDirectory(parent.resolve("with space"));
     Path compilations = parent.resolve("compilations");
     Path log = parent.resolve("log");
-    PackagedProgram.unpack(directory)
-        .runNodeUntilReady(log, "-Xlog:jit+compilation=debug:file=" + compilations);
+    NodeStartup.run(
+        PackagedProgram.unpack(directory),
+        directory,
+        log,
+        "-Xlog:jit+compilation=debug:file=" + compilations);
 
     assertThat(Files.readAllLines(log))
         .anyMatch(line -> line.contains("event=ready"))
@@ -42,10 +45,11 @@ final class CompilerOptionsIT {
   @Test
   void node_withoutC1_compilesAllCodeWithC2(@TempDir Path directory) throws Exception {
     Path compilations = directory.resolve("compilations");
-    PackagedProgram.unpack(directory)
-        .runNodeUntilReady(
-            directory.resolve("log"),
-            "-XX:-TieredCompilation -Xlog:jit+compilation=debug:file=" + compilations);
+    NodeStartup.run(
+        PackagedProgram.unpack(directory),
+        directory,
+        directory.resolve("log"),
+        "-XX:-TieredCompilation -Xlog:jit+compilation=debug:file=" + compilations);
 
     assertThat(Files.readAllLines(compilations))
         .anyMatch(line -> line.matches(".* (io|org|picocli)\\.\\S+ \\(\\d+ bytes\\)"));

@@ -19,6 +19,7 @@ import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -107,16 +107,17 @@ final class ContainerFilesIT {
   private static void assertConfigValid(
       String node, Map<String, String> environment, String... flags) throws Exception {
     program.runSuccessfully("cert", "node", node, "--dir", tls.toString());
-    List<String> pairs = new ArrayList<>();
-    environment.forEach(
-        (name, value) -> pairs.add(name + "=" + value.replace(TLS, tls.toString())));
+    Map<String, String> variables = new HashMap<>();
+    environment.forEach((name, value) -> variables.put(name, value.replace(TLS, tls.toString())));
     List<String> arguments = new ArrayList<>(List.of("node", "--check"));
     arguments.addAll(List.of(flags));
     Path log = directory.resolve(node + ".log");
-    Process process = program.start(log, pairs, arguments.toArray(new String[0]));
-    assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+    int exitCode =
+        program
+            .start(log, variables, arguments.toArray(new String[0]))
+            .awaitExit(Duration.ofSeconds(TIMEOUT_SECONDS));
     List<String> output = new ArrayList<>(Files.readAllLines(log));
-    assertThat(process.exitValue()).as(output.toString()).isZero();
+    assertThat(exitCode).as(output.toString()).isZero();
     assertThat(output.remove("OK")).isTrue();
     assertThat(output).allMatch(line -> line.startsWith("Warning: members: "));
   }

@@ -15,7 +15,7 @@ final class JavaRuntimeIT {
 
   private List<String> runNode(String javaOptions) throws Exception {
     Path log = directory.resolve("log");
-    PackagedProgram.unpack(directory).runNodeUntilReady(log, javaOptions);
+    NodeStartup.run(PackagedProgram.unpack(directory), directory, log, javaOptions);
     return Files.readAllLines(log);
   }
 

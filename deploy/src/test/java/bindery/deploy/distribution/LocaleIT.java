@@ -16,7 +16,7 @@ final class LocaleIT {
 
     for (String run : List.of("first", "second")) {
       Path log = directory.resolve(run + ".log");
-      program.runNodeUntilReady(log, "-Duser.language.format=fa");
+      NodeStartup.run(program, directory, log, "-Duser.language.format=fa");
       assertThat(log).content().contains("event=ready");
     }
   }

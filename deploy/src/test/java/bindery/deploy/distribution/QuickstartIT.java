@@ -3,7 +3,7 @@ package bindery.deploy.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackageInstaller;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Ports;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,9 +24,7 @@ final class QuickstartIT {
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
     builder.environment().put("BINDERY_QUICKSTART_PACKAGE", PackageInstaller.builtTar().toString());
-    builder
-        .environment()
-        .put("BINDERY_QUICKSTART_BASE_PORT", String.valueOf(DevClusterProcess.freeBasePort()));
+    builder.environment().put("BINDERY_QUICKSTART_BASE_PORT", String.valueOf(Ports.freeBase()));
     Process process = builder.start();
     if (!process.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {
       process.destroy(); // the script stops its nodes

@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.client.RawDhcpOption;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.SocketRequestor;
@@ -198,11 +199,11 @@ final class FailoverRun {
 
   private void restart(String node) throws Exception {
     PausedAnswer running = startAnswerThroughProxy(node);
-    site.process(node).destroy();
+    site.node(node).process().terminate();
     waitUntil(node + " closes its port", () -> isRefused(FailoverSite.address(node)));
     assertComplete(running.finish(), BINDINGS);
-    assertThat(site.process(node).waitFor()).isZero();
-    site.startNode(node);
+    assertThat(site.node(node).process().awaitExit(Cluster.TIMEOUT)).isZero();
+    site.node(node).start();
     site.awaitHealthy();
   }
 
@@ -247,13 +248,13 @@ final class FailoverRun {
   private void kill(String node, PausedAnswer throughProxy, PausedAnswer throughVirtual)
       throws Exception {
     long start = System.nanoTime();
-    site.process(node).destroyForcibly().waitFor();
+    site.node(node).kill();
     measure(
         "SIGKILL",
         start,
         () -> retry(throughProxy, SERVER_HOST),
         () -> retry(throughVirtual, VIRTUAL_ADDRESS));
-    site.startNode(node);
+    site.node(node).start();
     site.awaitHealthy();
   }
 

@@ -1,24 +1,20 @@
 package bindery.deploy.failover;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /**
@@ -36,15 +32,28 @@ final class FailoverSite {
   static final String VIRTUAL_ADDRESS = "2001:db8:ff::547";
   static final int PORT = 547;
 
-  private static final int HTTP_TIMEOUT_MILLIS = 2_000;
-
   private final PackagedProgram program;
   private final Path directory;
-  private final Map<String, Process> nodes = new HashMap<>();
+  private final Cluster cluster;
 
   FailoverSite(PackagedProgram program, Path directory) {
     this.program = program;
     this.directory = directory;
+    cluster =
+        Cluster.onHosts(program, directory, NODES.size(), node -> "[" + address("n" + node) + "]")
+            .set("api.listen", "[::]:5470")
+            .set("http.listen", "[::]:5472")
+            .set("store.cache", "32MiB")
+            .set("store.memtables", "16MiB")
+            .set("leasequery.requestors", List.of(RELAY, SERVER_HOST))
+            .set("leasequery.proxies", List.of(SERVER_HOST))
+            .set("leasequery.udp-listen", "[" + VIRTUAL_ADDRESS + "]:547")
+            .set("leasequery.active", "any")
+            .set("leasequery.barrier-timeout", "9s");
+    // The manual relies on the defaults of these two.
+    cluster
+        .nodes()
+        .forEach(node -> List.of("leasequery.listen", "raft.listen").forEach(node::unset));
   }
 
   void start() throws IOException {
@@ -58,12 +67,11 @@ final class FailoverSite {
     for (String node : NODES) {
       addHost(node, address(node));
       SystemCommands.run(onHost(node, "sh", "-c", "echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind"));
-      configure(node);
-      startNode(node);
+      node(node).setWrapper(onHost(node)).start();
       startKeepalived(node);
     }
     launch("haproxy", onHost("kea", "haproxy", "-db", "-f", etc("haproxy/haproxy.cfg").toString()));
-    NODES.forEach(node -> waitUntil(node + " is ready", () -> isReady(node)));
+    cluster.nodes().forEach(Node::awaitReady);
   }
 
   private static void addHost(String host, String address) {
@@ -91,28 +99,6 @@ final class FailoverSite {
     return program.home().resolve("etc").resolve(file);
   }
 
-  private void configure(String node) throws IOException {
-    Files.writeString(
-        directory.resolve(node + ".yaml"),
-        """
-        node: %s
-        data: %s
-        insecure: true
-        members: { n1: "[2001:db8:ff::11]:5471", n2: "[2001:db8:ff::12]:5471", \
-        n3: "[2001:db8:ff::13]:5471" }
-        api: { listen: "[::]:5470" }
-        http: { listen: "[::]:5472" }
-        store: { cache: 32MiB, memtables: 16MiB }
-        leasequery:
-          requestors: [ "%s", "%s" ]
-          proxies: [ "%4$s" ]
-          udp-listen: "[%s]:547"
-          active: any
-          barrier-timeout: 9s
-        """
-            .formatted(node, directory.resolve(node), RELAY, SERVER_HOST, VIRTUAL_ADDRESS));
-  }
-
   private void startKeepalived(String node) throws IOException {
     Path config = directory.resolve(node + "-keepalived.conf");
     Files.writeString(
@@ -132,32 +118,18 @@ final class FailoverSite {
             "--vrrp_pid=/run/" + node + "-vrrp.pid"));
   }
 
-  void startNode(String node) throws IOException {
-    List<String> command = onHost(node);
-    command.addAll(
-        program.commandLine("node", "--config", directory.resolve(node + ".yaml").toString()));
-    nodes.put(node, launch(node, command));
-  }
-
   /** Runs a long-running feeder of an empty lease file, and kills it after its first resync. */
-  void runAndKillFeeder(String source) throws IOException, InterruptedException {
+  void runAndKillFeeder(String source) throws IOException {
     Path leases =
         Files.writeString(
             directory.resolve(source + ".csv"),
             "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
                 + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n");
-    List<String> command = new ArrayList<>(List.of("env", "XDG_STATE_HOME=" + directory));
-    command.addAll(
-        program.commandLine(
-            "feed",
-            "kea-csv",
-            leases.toString(),
-            "--follow",
-            "--source=" + source,
-            "--server=" + api("n1")));
-    Process feeder = launch(source, command);
-    waitUntil("the first resync ends", () -> !lastLine(source, "resynced").isEmpty());
-    feeder.destroyForcibly().waitFor();
+    try (var feeder =
+        node("n1")
+            .startFeeder(source, "kea-csv", leases.toString(), "--follow", "--source=" + source)) {
+      feeder.awaitLog("resynced");
+    }
   }
 
   /** Waits until HAProxy has found that no node has current data. */
@@ -165,8 +137,8 @@ final class FailoverSite {
     NODES.forEach(node -> waitUntil("HAProxy removes " + node, () -> !isUsedByHaproxy(node)));
   }
 
-  Process process(String node) {
-    return Objects.requireNonNull(nodes.get(node));
+  Node node(String name) {
+    return cluster.node(NODES.indexOf(name) + 1);
   }
 
   /** Disconnects a node's host, which then sends nothing, not even a reset. */
@@ -180,39 +152,25 @@ final class FailoverSite {
     return all;
   }
 
-  private Process launch(String name, List<String> command) throws IOException {
-    return new ProcessBuilder(command)
-        .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve(name + ".log").toFile()))
-        .start();
+  private void launch(String name, List<String> command) {
+    new RestartableProcess(name, command, Map.of(), directory.resolve(name + ".log")).start();
   }
 
   /** Returns the log of a node, of {@code NODE-keepalived} or of {@code haproxy}. */
   List<String> log(String name) throws IOException {
-    return Files.readAllLines(directory.resolve(name + ".log"));
+    return NODES.contains(name)
+        ? node(name).log().lines().toList()
+        : Files.readAllLines(directory.resolve(name + ".log"));
   }
 
   /** Waits until all nodes are ready and in use by HAProxy, and one has the virtual address. */
   void awaitHealthy() {
     for (String node : NODES) {
-      waitUntil(node + " is ready", () -> isReady(node));
+      waitUntil(node + " is ready", () -> node(node).passes("/readyz"));
       waitUntil("HAProxy uses " + node, () -> isUsedByHaproxy(node));
       waitUntil("keepalived runs on " + node, () -> isVrrpCandidate(node));
     }
     waitUntil("one node has the virtual address", () -> holders().size() == 1);
-  }
-
-  private static boolean isReady(String node) throws IOException {
-    HttpURLConnection http =
-        (HttpURLConnection)
-            URI.create("http://[" + address(node) + "]:5472/readyz").toURL().openConnection();
-    http.setConnectTimeout(HTTP_TIMEOUT_MILLIS);
-    http.setReadTimeout(HTTP_TIMEOUT_MILLIS);
-    try {
-      return http.getResponseCode() == 200;
-    } finally {
-      http.disconnect();
-    }
   }
 
   private boolean isUsedByHaproxy(String node) throws IOException {
@@ -228,10 +186,10 @@ final class FailoverSite {
   }
 
   /** Returns the nodes whose host has the virtual address. */
-  static List<String> holders() throws IOException {
+  static List<String> holders() {
     List<String> holders = new ArrayList<>();
     for (String node : NODES) {
-      if (output(onHost(node, "ip", "-6", "addr")).contains(VIRTUAL_ADDRESS)) {
+      if (SystemCommands.output(onHost(node, "ip", "-6", "addr")).contains(VIRTUAL_ADDRESS)) {
         holders.add(node);
       }
     }
@@ -239,11 +197,12 @@ final class FailoverSite {
   }
 
   /** Returns the nodes that have a full send buffer on a connection from HAProxy. */
-  static List<String> nodesBlockedByHaproxy() throws IOException {
+  static List<String> nodesBlockedByHaproxy() {
     List<String> blocked = new ArrayList<>();
     for (String node : NODES) {
       String sockets =
-          output(onHost(node, "ss", "-Htn", "sport = :547 and dst [" + SERVER_HOST + "]"));
+          SystemCommands.output(
+              onHost(node, "ss", "-Htn", "sport = :547 and dst [" + SERVER_HOST + "]"));
       // The columns are state, receive queue and send queue.
       if (sockets.lines().anyMatch(line -> line.matches("ESTAB +\\d+ +\\d{5,} .*"))) {
         blocked.add(node);
@@ -252,16 +211,10 @@ final class FailoverSite {
     return blocked;
   }
 
-  private static String output(List<String> command) throws IOException {
-    try (InputStream out = new ProcessBuilder(command).start().getInputStream()) {
-      return new String(out.readAllBytes(), UTF_8);
-    }
-  }
-
   static void waitUntil(String description, Callable<Boolean> condition) {
     await(description)
         .pollDelay(Duration.ZERO)
-        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .atMost(Cluster.TIMEOUT)
         .ignoreExceptions()
         .until(condition);
   }

@@ -4,18 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -32,14 +31,15 @@ final class NodeKillIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     PackagedProgram.CommandResult put =
-        program.run("link", "put", "large", "2001:db8:b::/64", "--server", cluster.apiAddress(1));
+        program.run(
+            "link", "put", "large", "2001:db8:b::/64", "--server", cluster.node(1).apiAddress());
     assertThat(put.exitCode()).as(put.err()).isZero();
   }
 
@@ -64,7 +64,7 @@ final class NodeKillIT {
     byte[] query =
         SocketRequestor.byRelay(
             HexFormat.of().parseHex("0003000102005e1000bb"), new byte[16], true);
-    List<String> baseline = content(SocketRequestor.send(cluster.leasequeryPort(1), query));
+    List<String> baseline = content(SocketRequestor.send(cluster.node(1).leasequeryPort(), query));
     assertThat(baseline).hasSize(LARGE_ANSWER_BINDINGS);
 
     for (int node = 1; node <= 3; node++) {
@@ -72,20 +72,14 @@ final class NodeKillIT {
       int queriedNode = node % 3 + 1;
       Answer answer =
           SocketRequestor.send(
-              cluster.leasequeryPort(queriedNode),
+              cluster.node(queriedNode).leasequeryPort(),
               query,
               10,
-              () -> {
-                try {
-                  cluster.kill9(killedNode);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              });
+              cluster.node(node)::kill);
       assertThat(content(answer)).isEqualTo(baseline);
       cluster.feedWithFailover(
           queriedNode, JsonPutLines.of(1, 1)); // the two survivors still accept updates
-      cluster.restart(node);
+      cluster.node(node).start();
       cluster.awaitServing(node);
       await()
           .atMost(Duration.ofSeconds(60))
@@ -93,7 +87,9 @@ final class NodeKillIT {
           .untilAsserted(
               () ->
                   assertThat(
-                          content(SocketRequestor.send(cluster.leasequeryPort(killedNode), query)))
+                          content(
+                              SocketRequestor.send(
+                                  cluster.node(killedNode).leasequeryPort(), query)))
                       .isEqualTo(baseline));
     }
   }
@@ -107,26 +103,23 @@ final class NodeKillIT {
         new ArrayList<>(List.of("query", "relay", FOLLOWED_RELAY_ID, "--follow"));
     command.addAll(List.of("-o", "json"));
     for (int node = 1; node <= 3; node++) {
-      command.addAll(List.of("--server", cluster.leasequeryAddress(node)));
+      command.addAll(List.of("--server", cluster.node(node).leasequeryAddress()));
     }
-    Process subscriber = program.start(output, List.of(), command.toArray(new String[0]));
-    try {
+    try (var subscriber = program.start(output, Map.of(), command.toArray(new String[0]))) {
       awaitClientsPrinted(output, 10);
       int fed = 10;
       for (int node = 1; node <= 3; node++) {
         int survivor = node % 3 + 1;
         feedFollowedRelay(node, fed + 1, 20);
-        cluster.kill9(node);
+        cluster.node(node).kill();
         feedFollowedRelay(survivor, fed + 21, 20);
         fed += 40;
         awaitClientsPrinted(output, fed);
-        cluster.restart(node);
+        cluster.node(node).start();
         cluster.awaitServing(node);
       }
-    } finally {
-      subscriber.destroy();
+      assertThat(subscriber.stop()).isEqualTo(143); // SIGTERM
     }
-    assertThat(subscriber.waitFor()).isEqualTo(143); // SIGTERM
   }
 
   private static void feedFollowedRelay(int node, int first, int count) {

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.cluster.Ports;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -63,27 +63,25 @@ final class DhcpServerFilesIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static Process node;
+  private static Node node;
   private static String api;
   private static String leasequery;
 
   @BeforeAll
   static void startNode() throws Exception {
     program = PackagedProgram.unpack(directory);
-    int base = DevClusterProcess.freeBasePort();
-    leasequery = "127.0.0.1:" + (base + 1);
-    api = "127.0.0.1:" + (base + 2);
-    String command =
-        "node --insecure true --leasequery-requestors 127.0.0.1 --leasequery-listen %s --api-listen %s --raft-listen 127.0.0.1:%d --http-listen 127.0.0.1:%d --data %s"
-            .formatted(leasequery, api, base + 3, base + 4, directory.resolve("data"));
-    node = program.start(directory.resolve("node.log"), List.of(), command.split(" "));
-    ReadinessPoller.awaitReady(base + 4);
+    node =
+        Node.onLoopback(program, directory.resolve("n1"))
+            .set("insecure", true)
+            .set("leasequery.requestors", List.of("127.0.0.1"));
+    node.start().awaitReady();
+    api = node.apiAddress();
+    leasequery = node.leasequeryAddress();
   }
 
   @AfterAll
-  static void stopNode() throws InterruptedException {
-    node.destroy();
-    node.waitFor();
+  static void stopNode() {
+    node.close();
   }
 
   /** Runs a command against the node. The arguments are separated by single spaces. */
@@ -197,8 +195,7 @@ final class DhcpServerFilesIT {
     assertThat(leases("link 2001:db8:4::1 --relay-data")).hasSize(6);
     assertThat(leases("relay 0003000102005e4000aa")).containsExactly("3fff:4:1::/48");
     run(EXIT_NOTHING_FOUND, "query address 2001:db8:4::ffff");
-    assertThat(Files.readString(directory.resolve("node.log")))
-        .contains("event=feed_part_ignored source=kea-odd client=0003000102005e400001");
+    node.process().awaitLog("event=feed_part_ignored source=kea-odd client=0003000102005e400001");
   }
 
   @Test
@@ -308,23 +305,9 @@ final class DhcpServerFilesIT {
     Path file = write("nine.leases", DHCPD_HEADER + first + second + ia(5, "2001:db8:9::3"));
     run(0, "feed dhcpd --source nine " + file);
     write("nine.leases", DHCPD_HEADER + first + second.substring(0, 80));
-    Path log = directory.resolve("follow.log");
-    Process tailer =
-        program.start(
-            log,
-            List.of(),
-            "feed",
-            "dhcpd",
-            file.toString(),
-            "--follow",
-            "--source",
-            "nine",
-            "--server",
-            api);
-    try {
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> Files.readString(log).contains("ends in the middle of an entry"));
+    try (var tailer =
+        node.startFeeder("nine", "dhcpd", file.toString(), "--follow", "--source=nine")) {
+      await().atMost(TIMEOUT).until(() -> tailer.log().contains("ends in the middle of an entry"));
       assertThat(leases("link 2001:db8:9::1")).hasSize(3);
 
       Files.writeString(file, second.substring(80), StandardOpenOption.APPEND);
@@ -334,9 +317,6 @@ final class DhcpServerFilesIT {
               () ->
                   assertThat(leases("link 2001:db8:9::1"))
                       .containsExactlyInAnyOrder("2001:db8:9::1", "2001:db8:9::2"));
-    } finally {
-      tailer.destroy();
-      tailer.waitFor();
     }
   }
 
@@ -397,10 +377,7 @@ final class DhcpServerFilesIT {
 
     CommandResult found = execute("sh", "-c", command.replace("n1:547", leasequery));
     CommandResult failed =
-        execute(
-            "sh",
-            "-c",
-            command.replace("n1:547", "127.0.0.1:" + (DevClusterProcess.freeBasePort() + 1)));
+        execute("sh", "-c", command.replace("n1:547", "127.0.0.1:" + (Ports.freeBase() + 1)));
 
     assertThat(found.out()).as(found.err()).isEqualTo("0003000102005e500007 2001:db8:a::7\n");
     assertThat(found.exitCode()).isZero();

@@ -4,19 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.feeder.PythonFeeder;
+import bindery.deploy.testbed.network.Http;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -33,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class FeederLossLong {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final String HEADER =
       "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
           + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,pool_id\n";
@@ -41,19 +39,19 @@ final class FeederLossLong {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
-  private static final List<Process> feeders = new ArrayList<>();
+  private static Cluster cluster;
+  private static final List<RestartableProcess> feeders = new ArrayList<>();
 
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
     PythonFeeder.generateMessages(program, directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
   }
 
   @AfterAll
   static void stop() {
-    feeders.forEach(Process::destroyForcibly);
+    feeders.forEach(RestartableProcess::kill);
     cluster.close();
   }
 
@@ -68,37 +66,20 @@ final class FeederLossLong {
   }
 
   /** Starts a long-running feeder that tries the nodes in the given order. */
-  private static Process follow(String source, int... nodes) throws IOException {
-    Process feeder =
-        program.start(
-            directory.resolve(source + ".log"),
-            List.of(),
-            "feed",
+  private static RestartableProcess follow(String source, int... nodes) throws IOException {
+    List<String> arguments =
+        List.of(
             "kea-csv",
             leaseFile(source),
             "--follow",
-            "--source",
-            source,
-            "--position",
-            directory.resolve(source + ".position").toString(),
-            "--server",
-            IntStream.of(nodes).mapToObj(cluster::apiAddress).collect(Collectors.joining(",")));
+            "--source=" + source,
+            "--position=" + directory.resolve(source + ".position"));
+    List<Node> servers = IntStream.of(nodes).mapToObj(cluster::node).toList();
+    RestartableProcess feeder = Feeders.create(program, directory, source, arguments, servers);
     feeders.add(feeder);
+    feeder.start();
     await().atMost(TIMEOUT).until(() -> Files.exists(directory.resolve(source + ".position")));
     return feeder;
-  }
-
-  private static void signal(String name, long pid) throws Exception {
-    assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + pid).start().waitFor())
-        .isZero();
-  }
-
-  private static String metrics(int node) throws Exception {
-    URI uri = URI.create("http://127.0.0.1:" + cluster.httpPort(node) + "/metrics");
-    return HTTP.send(
-            HttpRequest.newBuilder(uri).timeout(TIMEOUT).build(),
-            HttpResponse.BodyHandlers.ofString())
-        .body();
   }
 
   private static void awaitMetric(String sample, long sinceNanos, int... nodes) {
@@ -108,7 +89,7 @@ final class FeederLossLong {
           .pollDelay(Duration.ZERO)
           .pollInterval(Duration.ofMillis(300))
           .ignoreExceptions() // the node may be starting
-          .until(() -> metrics(node).contains(sample));
+          .until(() -> Http.body(cluster.node(node).httpAddress(), "/metrics").contains(sample));
     }
     System.out.println(sample + " after " + (System.nanoTime() - sinceNanos) / 1_000_000 + " ms");
   }
@@ -119,7 +100,7 @@ final class FeederLossLong {
 
   private static void assertNeverDisconnected(String source) throws IOException {
     for (int node = 1; node <= 3; node++) {
-      assertThat(cluster.log(node)).doesNotContain("source " + source + " is disconnected");
+      assertThat(cluster.node(node).log()).doesNotContain("source " + source + " is disconnected");
     }
   }
 
@@ -133,10 +114,10 @@ final class FeederLossLong {
         "--source",
         "once",
         "--server",
-        cluster.apiAddress(1));
-    Process killed = follow("killed", 1);
-    Process stopped = follow("stopped", 2);
-    Process frozen = follow("frozen", 3);
+        cluster.node(1).apiAddress());
+    RestartableProcess killed = follow("killed", 1);
+    RestartableProcess stopped = follow("stopped", 2);
+    RestartableProcess frozen = follow("frozen", 3);
     String empty = Files.createFile(directory.resolve("empty")).toString();
     String[] options = {
       "--source=python",
@@ -146,29 +127,34 @@ final class FeederLossLong {
       "--follow"
     };
     try (PythonFeeder python =
-        PythonFeeder.start(program, directory, List.of(cluster.apiAddress(1)), options)) {
+        PythonFeeder.start(program, directory, List.of(cluster.node(1).apiAddress()), options)) {
       python.awaitLogged("resync complete", 1);
     }
 
     long since = System.nanoTime();
-    killed.destroyForcibly();
-    stopped.destroy();
-    signal("STOP", frozen.pid());
+    killed.kill();
+    stopped.terminate();
+    frozen.signal("STOP");
     for (String source : List.of("frozen", "python", "killed", "stopped")) {
       awaitMetric(disconnected(source, 1), since, 1, 2, 3);
     }
-    String server = "--server=" + cluster.apiAddress(2);
+    String server = "--server=" + cluster.node(2).apiAddress();
     assertThat(program.runSuccessfully("source", "list", server).out())
         .containsPattern("(?m)^killed .* disconnected\\S* +fed$");
     assertThat(program.runSuccessfully("status", server).err())
         .contains("Warning: n2: source killed is disconnected");
     assertThat(program.runSuccessfully("health", server).err())
         .contains("feed: source frozen is disconnected");
-    assertThat(cluster.log(2)).contains("event=source_warning warning=disconnected source killed");
+    cluster
+        .node(2)
+        .awaitLog(
+            log ->
+                assertThat(log)
+                    .contains("event=source_warning warning=disconnected source killed"));
     assertNeverDisconnected("once");
 
     since = System.nanoTime();
-    signal("CONT", frozen.pid());
+    frozen.signal("CONT");
     awaitMetric(disconnected("frozen", 0), since, 1, 2, 3);
     program.runSuccessfully("source", "remove", "stopped", server);
     assertThat(program.runSuccessfully("status", server).err()).doesNotContain("source stopped");
@@ -178,31 +164,33 @@ final class FeederLossLong {
   @Test
   @Order(2)
   void node_frozenThenKilled_reportsOnlyTheFeederThatIsGone() throws Exception {
-    program.runSuccessfully("move-leader", "n1", "--server", cluster.apiAddress(1));
+    program.runSuccessfully("move-leader", "n1", "--server", cluster.node(1).apiAddress());
     follow("moving", 1, 2, 3);
-    Process vanished = follow("vanished", 1);
-    Process withNode = follow("with-node", 2);
-    long leader = Long.parseLong(Files.readString(directory.resolve("cluster/n1/pid")).strip());
+    RestartableProcess vanished = follow("vanished", 1);
+    RestartableProcess withNode = follow("with-node", 2);
+    RestartableProcess leader = cluster.node(1).process();
 
     long since = System.nanoTime();
-    signal("STOP", leader);
+    leader.signal("STOP");
     try {
-      vanished.destroyForcibly();
+      vanished.kill();
       awaitMetric("bindery_cluster_state{state=\"degraded\"} 1", since, 2, 3);
       awaitMetric(disconnected("vanished", 1), since, 2, 3);
     } finally {
-      signal("CONT", leader);
+      leader.signal("CONT");
     }
     awaitMetric("bindery_cluster_state{state=\"healthy\"} 1", System.nanoTime(), 1, 2, 3);
 
     since = System.nanoTime();
-    cluster.kill9(2);
-    withNode.destroyForcibly();
+    cluster.node(2).kill();
+    withNode.kill();
     awaitMetric(disconnected("with-node", 1), since, 1, 3);
-    assertThat(cluster.log(3)).containsOnlyOnce("event=member_lost member n2");
+    cluster
+        .node(3)
+        .awaitLog(log -> assertThat(log).containsOnlyOnce("event=member_lost member n2"));
 
     since = System.nanoTime();
-    cluster.restart(2);
+    cluster.node(2).start();
     awaitMetric(disconnected("with-node", 1), since, 2);
     assertNeverDisconnected("moving");
   }
@@ -211,11 +199,11 @@ final class FeederLossLong {
   @Order(3)
   void cluster_restarted_reportsOnlyTheFeedersThatDoNotReturn() throws Exception {
     for (int node = 1; node <= 3; node++) {
-      cluster.kill9(node);
+      cluster.node(node).kill();
     }
     long since = System.nanoTime();
     for (int node = 1; node <= 3; node++) {
-      cluster.restart(node);
+      cluster.node(node).start();
     }
 
     awaitMetric(disconnected("killed", 1), since, 1, 2, 3);

@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
 import java.io.IOException;
@@ -12,11 +13,8 @@ import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -34,53 +32,24 @@ final class LeaseFileTailingIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
-  private static final List<Process> tailers = new ArrayList<>();
+  private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
   }
 
   @AfterAll
-  static void stopCluster() throws InterruptedException {
-    for (Process tailer : tailers) {
-      tailer.destroyForcibly().waitFor();
-    }
+  static void stopCluster() {
     cluster.close();
   }
 
-  private static Process startTailer(Path leases, Path config) throws IOException {
-    Process started =
-        program.start(
-            directory.resolve("follow.log"),
-            List.of(),
-            "feed",
-            "kea-csv",
-            leases.toString(),
-            "--follow",
-            "--source",
-            "kea1",
-            "--position",
-            directory.resolve("position").toString(),
-            "--kea-config",
-            config.toString(),
-            "--server",
-            cluster.apiAddress(1),
-            "--server",
-            cluster.apiAddress(2),
-            "--server",
-            cluster.apiAddress(3));
-    tailers.add(started);
-    return started;
+  private static String log() {
+    return cluster.feeders().get(0).log();
   }
 
-  private static String log() throws IOException {
-    return Files.readString(directory.resolve("follow.log"));
-  }
-
-  private static long countLogLines(String text) throws IOException {
+  private static long countLogLines(String text) {
     return log().lines().filter(line -> line.contains(text)).count();
   }
 
@@ -115,7 +84,8 @@ final class LeaseFileTailingIT {
   private static Map<String, String> leasesAt(int node) throws IOException {
     byte[] link = InetAddress.getByName("2001:db8:c::1").getAddress();
     Answer answer =
-        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(link, false));
+        SocketRequestor.send(
+            cluster.node(node).leasequeryPort(), SocketRequestor.byLink(link, false));
     assertThat(answer.status()).isZero();
     Map<String, String> leases = new TreeMap<>();
     answer
@@ -135,32 +105,38 @@ final class LeaseFileTailingIT {
         config,
         "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": 1, \"subnet\": \"2001:db8:c::/64\" } ] } }");
     KeaLeaseFileWriter kea = KeaLeaseFileWriter.start(leases, SEED);
-    Process tailer = startTailer(leases, config);
+    RestartableProcess tailer =
+        cluster.startFeeder(
+            "kea1",
+            "kea-csv",
+            leases.toString(),
+            "--follow",
+            "--source=kea1",
+            "--position=" + directory.resolve("position"),
+            "--kea-config=" + config);
     awaitPositionSaved();
     for (int i = 0; i < 4; i++) {
-      tailer.destroyForcibly().waitFor();
-      tailer = startTailer(leases, config);
+      tailer.kill();
+      tailer.start();
       awaitPositionSaved();
       awaitPositionSaved();
     }
-    cluster.kill9(1);
+    cluster.node(1).kill();
     awaitPositionSaved(); // through another node
-    tailer.destroyForcibly().waitFor();
-    cluster.restart(1);
-    tailer = startTailer(leases, config);
+    tailer.kill();
+    cluster.node(1).start();
+    tailer.start();
     awaitPositionSaved();
 
     kea.disableCleanup();
     awaitPositionInCurrentFile(leases);
-    tailer.destroy();
-    assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
-    assertThat(tailer.exitValue()).as(log()).isZero();
+    assertThat(tailer.stop(Duration.ofSeconds(20))).as(tailer::log).isZero();
     long before = countLogLines("resuming from");
-    tailer = startTailer(leases, config);
+    tailer.start();
     awaitLogged("resuming from", before + 1);
     kea.stop();
 
-    cluster.awaitReady(1);
+    cluster.node(1).awaitReady();
     Map<String, String> expected = kea.expectedLeases();
     assertThat(expected).hasSizeGreaterThan(1_000);
     for (int node = 1; node <= 3; node++) {
@@ -172,8 +148,7 @@ final class LeaseFileTailingIT {
     assertThat(kea.cleanupCount())
         .as("lease file cleanups in " + kea.rowCount() + " rows")
         .isGreaterThan(1);
-    tailer.destroy();
-    assertThat(tailer.waitFor(20, TimeUnit.SECONDS)).isTrue();
+    assertThat(tailer.stop(Duration.ofSeconds(20))).as(tailer::log).isZero();
     assertThat(log()).doesNotContain("malformed 1").doesNotContain("rejected 1");
   }
 }

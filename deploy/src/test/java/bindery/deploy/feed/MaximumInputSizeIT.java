@@ -3,7 +3,8 @@ package bindery.deploy.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,16 +29,15 @@ final class MaximumInputSizeIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster =
-        DevClusterProcess.start(
-            program,
-            directory.resolve("cluster"),
-            "BINDERY_JAVA_OPTS=-Xmx256m -Xms64m -XX:-UseSerialGC -XX:+UseG1GC");
+    cluster = Cluster.likeDev(program, directory.resolve("cluster"));
+    cluster.setEnvironment(
+        RestartableProcess.javaOptions("-Xmx256m -Xms64m -XX:-UseSerialGC -XX:+UseG1GC"));
+    cluster.start().awaitServing(1, 2, 3);
   }
 
   @AfterAll
@@ -71,22 +71,30 @@ final class MaximumInputSizeIT {
 
   private static PackagedProgram.CommandResult feed(int node, String feeder, String lines) {
     return program.runWithInput(
-        lines, "feed", "json", "-", "--feeder", feeder, "--server", cluster.apiAddress(node));
+        lines,
+        "feed",
+        "json",
+        "-",
+        "--feeder",
+        feeder,
+        "--server",
+        cluster.node(node).apiAddress());
   }
 
   private void assertClusterHealthy() throws Exception {
     for (int node = 1; node <= 3; node++) {
       cluster.awaitServing(node);
-      assertThat(cluster.log(node)).doesNotContain("OutOfMemoryError", "event=entry-ends-node");
+      assertThat(cluster.node(node).log())
+          .doesNotContain("OutOfMemoryError", "event=entry-ends-node");
     }
     program.runSuccessfully(
         "hash",
         "--server",
-        cluster.apiAddress(1),
+        cluster.node(1).apiAddress(),
         "--server",
-        cluster.apiAddress(2),
+        cluster.node(2).apiAddress(),
         "--server",
-        cluster.apiAddress(3));
+        cluster.node(3).apiAddress());
   }
 
   @Test
@@ -104,7 +112,7 @@ final class MaximumInputSizeIT {
                     "-o",
                     "json",
                     "--server",
-                    cluster.leasequeryAddress(2))
+                    cluster.node(2).leasequeryAddress())
                 .lines())
         .hasSize(1);
     assertThat(
@@ -116,7 +124,7 @@ final class MaximumInputSizeIT {
                     "-o",
                     "json",
                     "--server",
-                    cluster.leasequeryAddress(2))
+                    cluster.node(2).leasequeryAddress())
                 .out())
         .isEmpty();
     assertClusterHealthy();
@@ -139,7 +147,7 @@ final class MaximumInputSizeIT {
       for (int i = 0; i < PREFIXES; i++) {
         link.add("3fff:%x::/48".formatted(i));
       }
-      link.addAll(List.of("--server", cluster.apiAddress(2)));
+      link.addAll(List.of("--server", cluster.node(2).apiAddress()));
       feeds.add(threads.submit(() -> program.run(link.toArray(new String[0]))));
       for (Future<PackagedProgram.CommandResult> feed : feeds) {
         PackagedProgram.CommandResult result = feed.get(TIMEOUT_MINUTES, TimeUnit.MINUTES);
@@ -159,7 +167,7 @@ final class MaximumInputSizeIT {
                       "-o",
                       "json",
                       "--server",
-                      cluster.leasequeryAddress(node))
+                      cluster.node(node).leasequeryAddress())
                   .lines())
           .hasSize(3 * CLIENTS);
     }

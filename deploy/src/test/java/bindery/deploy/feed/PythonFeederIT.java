@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.PythonFeeder;
 import bindery.deploy.testbed.network.DisconnectingProxy;
 import bindery.deploy.testbed.router.SocketRequestor;
@@ -47,13 +47,13 @@ final class PythonFeederIT {
 
   @TempDir private static Path directory;
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
     PythonFeeder.generateMessages(program, directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     String subnets =
         IntStream.rangeClosed(1, 6)
             .mapToObj(link -> "{\"id\":%d,\"subnet\":\"%s::/64\"}".formatted(link, subnet(link)))
@@ -67,7 +67,7 @@ final class PythonFeederIT {
         "--source",
         "any",
         "--server",
-        cluster.apiAddress(1));
+        cluster.node(1).apiAddress());
   }
 
   @AfterAll
@@ -80,7 +80,8 @@ final class PythonFeederIT {
   }
 
   private static List<String> nodes() {
-    return List.of(cluster.apiAddress(1), cluster.apiAddress(2), cluster.apiAddress(3));
+    return List.of(
+        cluster.node(1).apiAddress(), cluster.node(2).apiAddress(), cluster.node(3).apiAddress());
   }
 
   /** Starts a feeder with its own source, whose lease list is the file {@code held-LINK}. */
@@ -108,7 +109,8 @@ final class PythonFeederIT {
   private static SortedSet<String> bindingsAt(int node, int link) throws Exception {
     byte[] address = InetAddress.getByName(subnet(link) + "::1").getAddress();
     return SimulatedDhcpServer.formatBindings(
-        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(address, true)));
+        SocketRequestor.send(
+            cluster.node(node).leasequeryPort(), SocketRequestor.byLink(address, true)));
   }
 
   private static void assertEveryNodeReturns(int link, SortedSet<String> expected)
@@ -128,11 +130,11 @@ final class PythonFeederIT {
     program.runSuccessfully(
         "hash",
         "--server",
-        cluster.apiAddress(1),
+        cluster.node(1).apiAddress(),
         "--server",
-        cluster.apiAddress(2),
+        cluster.node(2).apiAddress(),
         "--server",
-        cluster.apiAddress(3));
+        cluster.node(3).apiAddress());
   }
 
   @Test
@@ -145,12 +147,12 @@ final class PythonFeederIT {
       var unused =
           sender.scheduleWithFixedDelay(
               () -> sendNextClient(feeder, server, next), 0, 3, TimeUnit.MILLISECONDS);
-      feeder.awaitLogged("session opened at " + cluster.apiAddress(1), 1);
+      feeder.awaitLogged("session opened at " + cluster.node(1).apiAddress(), 1);
       await().atMost(TIMEOUT).until(() -> bindingsAt(2, 1).size() > 200);
       feeder.awaitLogged("alive", 2);
 
-      cluster.kill9(1);
-      feeder.awaitLogged("lost connection to " + cluster.apiAddress(1), 1);
+      cluster.node(1).kill();
+      feeder.awaitLogged("lost connection to " + cluster.node(1).apiAddress(), 1);
       feeder.awaitLogged("session opened at ", 2);
       int sentBefore = next.get();
       await().atMost(TIMEOUT).until(() -> next.get() > sentBefore + 300);
@@ -161,8 +163,8 @@ final class PythonFeederIT {
     } finally {
       sender.shutdownNow();
     }
-    cluster.restart(1);
-    cluster.awaitReady(1);
+    cluster.node(1).start();
+    cluster.node(1).awaitReady();
     assertEveryNodeReturns(1, server.expectedBindings(0, next.get()));
     assertHashesMatch();
     byte[] relay = HexFormat.of().parseHex("0003000102005e1000cc");
@@ -171,7 +173,7 @@ final class PythonFeederIT {
     assertThat(
             SimulatedDhcpServer.formatBindings(
                 SocketRequestor.send(
-                    cluster.leasequeryPort(1), SocketRequestor.byRelay(relay, link, true))))
+                    cluster.node(1).leasequeryPort(), SocketRequestor.byRelay(relay, link, true))))
         .isEqualTo(
             server.expectedBindings(0, next.get()).stream()
                 .filter(line -> line.endsWith("1000cc"))
@@ -223,7 +225,7 @@ final class PythonFeederIT {
     try (PythonFeeder feeder = startFeeder(3, nodes(), "--window-octets", "8192")) {
       feeder.awaitLogged("resync complete", 1);
       for (int node = 1; node <= 3; node++) {
-        cluster.kill9(node);
+        cluster.node(node).kill();
       }
       CompletableFuture<Void> sending =
           CompletableFuture.runAsync(
@@ -238,7 +240,7 @@ final class PythonFeederIT {
       feeder.awaitLogged("lost connection to ", 6);
       assertThat(sending.isDone()).isFalse(); // the feeder has stopped reading
       for (int node = 1; node <= 3; node++) {
-        cluster.restart(node);
+        cluster.node(node).start();
       }
       sending.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       JsonNode counts = feeder.finish(0);
@@ -247,7 +249,7 @@ final class PythonFeederIT {
       assertThat(counts.get("rejected").asInt() + counts.get("stale").asInt()).isZero();
     }
     for (int node = 1; node <= 3; node++) {
-      cluster.awaitReady(node);
+      cluster.node(node).awaitReady();
     }
     assertEveryNodeReturns(3, server.expectedBindings(0, 1_000));
     assertHashesMatch();
@@ -295,13 +297,15 @@ final class PythonFeederIT {
     Matcher matcher =
         Pattern.compile("python-" + link + " +example@(\\d+) ")
             .matcher(
-                program.runSuccessfully("source", "list", "--server", cluster.apiAddress(1)).out());
+                program
+                    .runSuccessfully("source", "list", "--server", cluster.node(1).apiAddress())
+                    .out());
     assertThat(matcher.find()).isTrue();
     return Integer.parseInt(matcher.group(1));
   }
 
   private static DisconnectingProxy startProxy(int node, long seed) throws IOException {
-    String api = cluster.apiAddress(node);
+    String api = cluster.node(node).apiAddress();
     return new DisconnectingProxy(
         Integer.parseInt(api.substring(api.lastIndexOf(':') + 1)), MAX_DISCONNECTS, seed + node);
   }
@@ -321,7 +325,7 @@ final class PythonFeederIT {
     Files.writeString(leaseListFile(5), server.leaseList(0, 400));
     Path journal = Files.createFile(directory.resolve("journal-5"));
     append(journal, server, 0, 400);
-    try (TamperingFeedProxy proxy = new TamperingFeedProxy(cluster.apiAddress(2));
+    try (TamperingFeedProxy proxy = new TamperingFeedProxy(cluster.node(2).apiAddress());
         PythonFeeder feeder =
             startFeeder(5, List.of(proxy.address()), "--events", journal.toString())) {
       JsonNode counts = feeder.finish(0);
@@ -376,7 +380,7 @@ final class PythonFeederIT {
               "--feeder",
               "example",
               "--server",
-              cluster.apiAddress(3));
+              cluster.node(3).apiAddress());
       assertThat(second.exitCode()).as(second.err()).isZero();
       first.send(String.join("", new SimulatedDhcpServer(subnet(6)).events(1)));
       first.awaitLogged("exiting: FAILED_PRECONDITION", 1);

@@ -5,7 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.process.RestartableProcess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -112,7 +114,7 @@ final class RealWorldInputsIT {
 
   private static final Map<String, CommandResult> results = new TreeMap<>();
   private static PackagedProgram program;
-  private static Process node;
+  private static Node node;
   private static String api;
   private static String leasequery;
   private static Set<String> returnedLeases;
@@ -167,28 +169,16 @@ final class RealWorldInputsIT {
   @BeforeAll
   static void startNodeAndFeedInputs() throws Exception {
     program = PackagedProgram.unpack(directory);
-    int basePort = DevClusterProcess.freeBasePort();
-    api = ":" + (basePort + 2);
-    leasequery = ":" + (basePort + 1);
     node =
-        program.start(
-            directory.resolve("log"),
-            List.of("BINDERY_JAVA_OPTS=-Djava.net.preferIPv4Stack=true"),
-            Stream.of(
-                    "node --insecure true --leasequery-requestors 127.0.0.1 --data",
-                    directory.resolve("data").toString(),
-                    "--raft-listen [::]:" + (basePort + 3),
-                    "--http-listen [::]:" + (basePort + 4),
-                    "--api-listen [::]" + api,
-                    "--leasequery-listen [::]" + leasequery)
-                .flatMap(words -> Stream.of(words.split(" ")))
-                .toArray(String[]::new));
-    api = "127.0.0.1" + api;
-    leasequery = "127.0.0.1" + leasequery;
-    await()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofMillis(200))
-        .until(() -> Files.readString(directory.resolve("log")).contains("event=ready"));
+        new Node(program, directory, "n1", "[::]", Ports.of(Ports.freeBase(), 1))
+            .setHost("127.0.0.1")
+            .set("insecure", true)
+            .set("leasequery.requestors", List.of("127.0.0.1"));
+    node.process()
+        .setEnvironment(RestartableProcess.javaOptions("-Djava.net.preferIPv4Stack=true"));
+    node.start().awaitReady();
+    api = node.apiAddress();
+    leasequery = node.leasequeryAddress();
     StringBuilder keys = new StringBuilder();
     for (LeaseFileCase input : LEASE_FILE_CASES) {
       Path file = copyInput(input.number, "leases/" + input.file);
@@ -216,9 +206,8 @@ final class RealWorldInputsIT {
   }
 
   @AfterAll
-  static void stop() throws Exception {
-    node.destroy();
-    node.waitFor();
+  static void stop() {
+    node.close();
   }
 
   private static CommandResult command(String... words) {

@@ -4,21 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
-import java.io.IOException;
+import java.io.OutputStreamWriter;
 import java.io.Writer;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -38,12 +40,12 @@ final class ResyncIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
   }
 
   @AfterAll
@@ -75,7 +77,7 @@ final class ResyncIT {
     String[] all = new String[arguments.length + 2];
     System.arraycopy(arguments, 0, all, 0, arguments.length);
     all[arguments.length] = "--server";
-    all[arguments.length + 1] = cluster.apiAddress(node);
+    all[arguments.length + 1] = cluster.node(node).apiAddress();
     PackagedProgram.CommandResult result = program.runWithInput(input, all);
     assertThat(result.exitCode()).as(String.join(" ", arguments) + ": " + result.err()).isZero();
     return result;
@@ -84,7 +86,8 @@ final class ResyncIT {
   private static Set<String> clientsAt(int node, String link) throws Exception {
     byte[] address = InetAddress.getByName(link).getAddress();
     Answer answer =
-        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(address, false));
+        SocketRequestor.send(
+            cluster.node(node).leasequeryPort(), SocketRequestor.byLink(address, false));
     Set<String> clients = new TreeSet<>();
     answer.clientData().forEach(data -> assertThat(clients.add(data.client())).isTrue());
     return clients;
@@ -124,9 +127,9 @@ final class ResyncIT {
         .atMost(TIMEOUT)
         .until(
             () -> {
-              double before = cluster.metric(2, UNCHANGED);
+              double before = cluster.node(2).metric(UNCHANGED);
               run(lines("2001:db8:d", 1_990), 2, "feed", "json", "-", "--sync", "--source", "same");
-              return cluster.metric(2, UNCHANGED) - before > 1_900;
+              return cluster.node(2).metric(UNCHANGED) - before > 1_900;
             });
 
     awaitClientCountOnAllNodes("2001:db8:d::1", 1_990);
@@ -139,45 +142,28 @@ final class ResyncIT {
     run("", 1, "link", "put", "killed", subnet + "::/64");
     run(lines(subnet, 1, 6_000), 1, "feed", "json", "-", "--sync", "--source", "killed");
     awaitClientCountOnAllNodes(subnet + "::1", 6_000);
-    int leader = await().atMost(TIMEOUT).until(ResyncIT::leader, node -> node != 0);
-    double before = cluster.metric(leader, UNCHANGED);
-    String servers =
-        IntStream.range(0, 3)
-            .mapToObj(offset -> cluster.apiAddress(1 + (leader - 1 + offset) % 3))
-            .collect(Collectors.joining(","));
-    Path log = directory.resolve("killed.log");
+    Node leader = cluster.leader();
+    double before = leader.metric(UNCHANGED);
+    List<Node> leaderFirst = new ArrayList<>(cluster.nodes());
+    Collections.rotate(leaderFirst, -leaderFirst.indexOf(leader));
+    List<String> arguments = List.of("json", "-", "--sync", "--source", "killed");
 
-    Process feeder =
-        program.startWithPipedInput(
-            log, "feed", "json", "-", "--sync", "--source", "killed", "--server", servers);
-    try {
-      try (Writer input = feeder.outputWriter(StandardCharsets.UTF_8)) {
+    try (var feeder = Feeders.create(program, directory, "killed", arguments, leaderFirst)) {
+      try (Writer input = new OutputStreamWriter(feeder.startWithInput(), StandardCharsets.UTF_8)) {
         input.append(lines(subnet, 1, 2_000)).flush();
-        await().atMost(TIMEOUT).until(() -> cluster.metric(leader, UNCHANGED) > before);
+        await().atMost(TIMEOUT).until(() -> leader.metric(UNCHANGED) > before);
         input.append(lines(subnet, 2_001, 4_000)).flush(); // some are in flight at the kill
-        cluster.kill9(leader);
-        cluster.restart(leader);
+        leader.kill();
+        leader.start();
         input.append(lines(subnet, 4_001, 5_990));
       }
-      assertThat(feeder.waitFor(4, TimeUnit.MINUTES)).isTrue();
-    } finally {
-      feeder.destroyForcibly();
+      assertThat(feeder.awaitExit(Duration.ofMinutes(4))).as(feeder::log).isZero();
     }
-    cluster.awaitReady(leader);
+    leader.awaitReady();
 
-    assertThat(feeder.exitValue()).as(Files.readString(log)).isZero();
     awaitClientCountOnAllNodes(subnet + "::1", 5_990);
+    String servers = leaderFirst.stream().map(Node::apiAddress).collect(Collectors.joining(","));
     program.runSuccessfully("hash", "--server", servers);
-  }
-
-  /** Returns the node that is the leader, or 0. */
-  private static int leader() throws IOException, InterruptedException {
-    for (int node = 1; node <= 3; node++) {
-      if (cluster.metric(node, "bindery_raft_is_leader") == 1) {
-        return node;
-      }
-    }
-    return 0;
   }
 
   @Test

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.network.DisconnectingProxy;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
@@ -34,17 +34,17 @@ final class UnreliableNetworkFeedIT {
 
   @TempDir private static Path directory;
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     for (String link : List.of("9", "a")) {
       String prefix = "2001:db8:" + link + "::/64";
       assertThat(
               program
-                  .run("link", "put", link, prefix, "--server", cluster.apiAddress(1))
+                  .run("link", "put", link, prefix, "--server", cluster.node(1).apiAddress())
                   .exitCode())
           .isZero();
     }
@@ -90,7 +90,7 @@ final class UnreliableNetworkFeedIT {
   }
 
   private static DisconnectingProxy startProxy(int node, long seed) throws IOException {
-    String api = cluster.apiAddress(node);
+    String api = cluster.node(node).apiAddress();
     return new DisconnectingProxy(
         Integer.parseInt(api.substring(api.lastIndexOf(':') + 1)), MAX_DISCONNECTS, seed);
   }
@@ -116,9 +116,9 @@ final class UnreliableNetworkFeedIT {
   void feed_twoSourcesWithDuplicatedBatches_sharesEntriesAndAppliesEachItemOnce() throws Exception {
     long seed = System.nanoTime();
     try (DuplicatingFeedProxy proxy1 =
-            new DuplicatingFeedProxy(cluster.apiAddress(1), MAX_DROPPED_STREAMS, seed);
+            new DuplicatingFeedProxy(cluster.node(1).apiAddress(), MAX_DROPPED_STREAMS, seed);
         DuplicatingFeedProxy proxy2 =
-            new DuplicatingFeedProxy(cluster.apiAddress(2), MAX_DROPPED_STREAMS, seed + 1)) {
+            new DuplicatingFeedProxy(cluster.node(2).apiAddress(), MAX_DROPPED_STREAMS, seed + 1)) {
       List<CompletableFuture<CommandResult>> feeds = new ArrayList<>();
       for (String source : List.of("east", "west")) {
         for (int half = 1; half <= 2; half++) {
@@ -151,14 +151,14 @@ final class UnreliableNetworkFeedIT {
     for (int node = 1; node <= 3; node++) {
       Answer answer =
           SocketRequestor.send(
-              cluster.leasequeryPort(node), SocketRequestor.byLink(address, false));
+              cluster.node(node).leasequeryPort(), SocketRequestor.byLink(address, false));
       Set<String> clients = new HashSet<>();
       answer.clientData().forEach(data -> assertThat(clients.add(data.client())).isTrue());
       assertThat(clients).as("node %d, seed %d", node, seed).hasSize(count);
     }
     List<String> arguments = new ArrayList<>(List.of("hash"));
     for (int node = 1; node <= 3; node++) {
-      arguments.addAll(List.of("--server", cluster.apiAddress(node)));
+      arguments.addAll(List.of("--server", cluster.node(node).apiAddress()));
     }
     CommandResult hash = program.run(arguments.toArray(new String[0]));
     assertThat(hash.exitCode()).as(hash.out() + hash.err()).isZero();
@@ -168,7 +168,7 @@ final class UnreliableNetworkFeedIT {
   private static double metric(String name) throws Exception {
     double sum = 0;
     for (int node = 1; node <= 3; node++) {
-      sum += cluster.metric(node, name);
+      sum += cluster.node(node).metric(name);
     }
     return sum;
   }

@@ -9,8 +9,7 @@ import bindery.apiclient.ServerList;
 import bindery.base.DurableFiles;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
-import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.model.HostPort;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;
@@ -67,7 +66,13 @@ public final class BackupCheck {
     assertThat(verified.exitCode()).as(verified.out() + verified.err()).isZero();
     assertThat(verified.lines()).contains("leases " + saved.hashes().size());
     CommandResult restore =
-        program.runSuccessfully(forNewNode("snapshot", "restore", snapshot.toString()));
+        program.runSuccessfully(
+            "snapshot",
+            "restore",
+            snapshot.toString(),
+            "--data=" + home.resolve("data"),
+            "--cluster=restored",
+            "--node=r1");
     assertThat(restore.out()).as("the restored counts and hash").isEqualTo(verified.out());
 
     Map<String, Integer> restored = readRestoredNode().hashes();
@@ -107,27 +112,10 @@ public final class BackupCheck {
     throw new AssertionError("the leases keep changing (expected a cluster without load)");
   }
 
-  private String[] forNewNode(String... arguments) {
-    Stream<String> identity =
-        Stream.of("--data=" + home.resolve("data"), "--cluster=restored", "--node=r1");
-    return Stream.concat(Stream.of(arguments), identity).toArray(String[]::new);
-  }
-
-  private Leases readRestoredNode() throws IOException {
-    List<String> command = program.commandLine(forNewNode("node"));
-    int port = DevClusterProcess.freeBasePort();
-    String api = "127.0.0.1:" + (port + 1);
-    for (String listener : List.of("api", "leasequery", "raft", "http")) {
-      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
-    }
-    try (var node =
-        new RestartableProcess("restored node", command, Map.of(), home.resolve("log"))) {
-      node.start();
-      await()
-          .atMost(TIMEOUT)
-          .failFast(node::requireAlive)
-          .until(() -> node.log().contains("event=ready"));
-      return export(api);
+  private Leases readRestoredNode() {
+    try (Node node = Node.onLoopback(program, home).set("cluster", "restored").set("node", "r1")) {
+      node.start().process().awaitLog("event=ready");
+      return export(node.apiAddress());
     }
   }
 

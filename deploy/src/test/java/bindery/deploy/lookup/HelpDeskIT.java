@@ -5,8 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.charset.StandardCharsets;
@@ -18,7 +17,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
@@ -42,7 +40,7 @@ final class HelpDeskIT {
 
   @TempDir private static Path directory;
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
   private static RestartableProcess feeder;
   private static BrowserTab tab;
   private static Instant abuse;
@@ -77,41 +75,32 @@ final class HelpDeskIT {
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     assertThat(run("link", "put", "access", "2001:db8:a::/64").exitCode()).isZero();
     Path file = Files.writeString(directory.resolve("leases.csv"), HEADER);
     feeder =
-        new RestartableProcess(
-            "feeder",
-            program.commandLine(
-                "feed",
-                "kea-csv",
-                file.toString(),
-                "--follow",
-                "--source=kea1",
-                "--server=" + cluster.apiAddress(1)),
-            Map.of("XDG_STATE_HOME", directory.toString()),
-            directory.resolve("feeder.log"));
-    feeder.start();
+        cluster
+            .node(1)
+            .startFeeder("kea1", "kea-csv", file.toString(), "--follow", "--source=kea1");
     awaitExitCode(4, "lease", "history", PREFIX, "--at=now");
     abuse = Instant.now();
     Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     tab =
         BrowserTab.open(
-            directory.resolve("browser"), "http://127.0.0.1:" + cluster.httpPort(1) + "/");
+            directory.resolve("browser"), "http://127.0.0.1:" + cluster.node(1).httpPort() + "/");
     tab.saveDownloadsIn(directory);
     awaitExitCode(0, "lease", "history", PREFIX, "--at=2s ago");
     // The release and the next grant must fall into one minute.
     handover =
         await()
-            .atMost(ReadinessPoller.READY_TIMEOUT)
+            .atMost(Cluster.TIMEOUT)
             .until(
                 Instant::now,
                 now -> now.getEpochSecond() % 60 > 1 && now.getEpochSecond() % 60 < 55);
     Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 0), StandardOpenOption.APPEND);
     Instant granted = handover.plusSeconds(4);
     awaitExitCode(4, "lease", "find", PREFIX);
-    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> Instant.now().isAfter(granted));
+    await().atMost(Cluster.TIMEOUT).until(() -> Instant.now().isAfter(granted));
     Files.writeString(file, BEN.row(granted.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     awaitExitCode(0, "lease", "find", BEN.hostname());
     tab.awaitText("#state", "Cluster healthy");
@@ -126,12 +115,12 @@ final class HelpDeskIT {
 
   private static CommandResult run(String... arguments) {
     return program.run(
-        Stream.concat(Stream.of(arguments), Stream.of("--server=" + cluster.apiAddress(1)))
+        Stream.concat(Stream.of(arguments), Stream.of("--server=" + cluster.node(1).apiAddress()))
             .toArray(String[]::new));
   }
 
   private static void awaitExitCode(int code, String... arguments) {
-    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> run(arguments).exitCode() == code);
+    await().atMost(Cluster.TIMEOUT).until(() -> run(arguments).exitCode() == code);
   }
 
   private static void search(String value) throws Exception {
@@ -154,9 +143,7 @@ final class HelpDeskIT {
   private static String save(String area, String name) throws Exception {
     tab.evaluate("document.querySelector('" + area + " .actions :last-child').click()");
     Path file = directory.resolve(name);
-    await()
-        .atMost(ReadinessPoller.READY_TIMEOUT)
-        .until(() -> Files.exists(file) && Files.size(file) > 0);
+    await().atMost(Cluster.TIMEOUT).until(() -> Files.exists(file) && Files.size(file) > 0);
     try (ZipFile zip = new ZipFile(file.toFile())) {
       return new String(
           zip.getInputStream(zip.getEntry("xl/worksheets/sheet1.xml")).readAllBytes(),
@@ -182,7 +169,10 @@ final class HelpDeskIT {
     assertThat(save("#search-status", "bindery-leases.xlsx"))
         .contains(PREFIX, BEN.mac())
         .doesNotContain(ANNA.mac());
-    assertThat(cluster.log(1)).containsPattern("event=lookup by=http-spreadsheet .*gateway-9");
+    cluster
+        .node(1)
+        .awaitLog(
+            log -> assertThat(log).containsPattern("event=lookup by=http-spreadsheet .*gateway-9"));
     assertThat(run("lease", "find", BEN.mac()).err())
         .isEqualTo("1 lease found for MAC address " + BEN.mac() + "\n");
   }

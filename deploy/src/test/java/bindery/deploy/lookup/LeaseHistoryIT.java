@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -36,7 +35,7 @@ final class LeaseHistoryIT {
 
   @TempDir private static Path directory;
   private static PackagedProgram program;
-  private static RestartableProcess node;
+  private static Node node;
   private static RestartableProcess feeder;
   private static String api;
   private static Path file;
@@ -44,39 +43,18 @@ final class LeaseHistoryIT {
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
-    int port = DevClusterProcess.freeBasePort();
-    api = "127.0.0.1:" + (port + 1);
+    node = Node.onLoopback(program, directory.resolve("n1")).start();
+    api = node.apiAddress();
     file = Files.writeString(directory.resolve("leases.csv"), HEADER);
-    node =
-        start(
-            "node",
-            "--node=n1",
-            "--data=" + directory.resolve("n1"),
-            "--api-listen=" + api,
-            "--members=n1=127.0.0.1:" + (port + 2),
-            "--http-listen=127.0.0.1:" + (port + 3),
-            "--leasequery-listen=127.0.0.1:" + (port + 4));
     feeder =
-        start(
-            "feed",
+        node.startFeeder(
+            "kea",
             "kea-csv",
             file.toString(),
             "--follow",
             "--source=kea",
-            "--server=" + api,
             "--position=" + directory.resolve("position"));
     awaitCoverage();
-  }
-
-  private static RestartableProcess start(String... arguments) {
-    RestartableProcess process =
-        new RestartableProcess(
-            arguments[0],
-            program.commandLine(arguments),
-            Map.of(),
-            directory.resolve(arguments[0] + ".log"));
-    process.start();
-    return process;
   }
 
   @AfterAll
@@ -90,12 +68,12 @@ final class LeaseHistoryIT {
   }
 
   private static void awaitSecond(long second) {
-    await().atMost(ReadinessPoller.READY_TIMEOUT).until(() -> now() >= second);
+    await().atMost(Cluster.TIMEOUT).until(() -> now() >= second);
   }
 
   private static void awaitCoverage() {
     await()
-        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .atMost(Cluster.TIMEOUT)
         .failFast(feeder::requireAlive)
         .until(() -> history("2001:db8::ffff", now()).exitCode() == 4);
   }
@@ -146,7 +124,7 @@ final class LeaseHistoryIT {
     String added = "2001:db8::2:" + (restarts ? 1 : 2);
     append(row(reassigned, ALICE, now(), 7_200, 0));
     await()
-        .atMost(ReadinessPoller.READY_TIMEOUT)
+        .atMost(Cluster.TIMEOUT)
         .until(() -> program.run("lease", "find", reassigned, "--server=" + api).exitCode() == 0);
     if (restarts) {
       var unused = feeder.stop();

@@ -5,8 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.MutualTlsCluster;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,7 +93,7 @@ final class LookupIT {
 
   private static CommandResult ask(int node, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
-    all.addAll(List.of("--server", cluster.apiAddress(node)));
+    all.addAll(List.of("--server", cluster.node(node).apiAddress()));
     return cluster.run("", "desk", all.toArray(String[]::new));
   }
 
@@ -105,10 +105,14 @@ final class LookupIT {
     assertThat(byMac.out())
         .contains(ALICE, "2001:db8:a::17", "remote-ID 32473:line-7", "subscriber-id customer 4711");
     assertThat(byMac.err()).contains("2 leases found for MAC address 02:00:5e:20:00:0b");
-    assertThat(cluster.log(2))
-        .containsPattern(
-            "event=lookup by=grpc from=127.0.0.1:\\d+ who=\"viewer desk\" call=find"
-                + " search=\"any 0200.5E20.000B\" results=2 ");
+    cluster
+        .node(2)
+        .awaitLog(
+            log ->
+                assertThat(log)
+                    .containsPattern(
+                        "event=lookup by=grpc from=127.0.0.1:\\d+ who=\"viewer desk\" call=find"
+                            + " search=\"any 0200.5E20.000B\" results=2 "));
 
     Stream.of(
             List.of("--remote-id", "line-7"),
@@ -135,7 +139,7 @@ final class LookupIT {
                     && row.contains(Instant.ofEpochSecond(grantTime + 7_200).toString()));
 
     CommandResult refused =
-        cluster.run("", "kea-1", "lease", "export", "--server", cluster.apiAddress(1));
+        cluster.run("", "kea-1", "lease", "export", "--server", cluster.node(1).apiAddress());
     assertThat(refused.exitCode()).isEqualTo(5);
     assertThat(refused.err()).contains("not allowed to call ExportLeases");
   }
@@ -183,7 +187,7 @@ final class LookupIT {
     // It exits with 6 if a stalled node does not report its queries in time.
     CommandResult listed =
         await()
-            .atMost(ReadinessPoller.READY_TIMEOUT)
+            .atMost(Cluster.TIMEOUT)
             .until(() -> ask(1, "relay", "list"), result -> result.exitCode() != 6);
     assertThat(listed.exitCode()).isZero();
     assertThat(listed.out())
@@ -191,7 +195,7 @@ final class LookupIT {
         .containsPattern("2001:db8:b::1 +link-address +1\n")
         .containsPattern("127.0.0.1 +\\S+Z +n2 +1 +answered +relay " + RELAY);
 
-    cluster.stop(2);
+    cluster.node(2).stop();
     await()
         .atMost(Duration.ofSeconds(60))
         .untilAsserted(

@@ -4,8 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import java.net.URI;
@@ -44,15 +43,15 @@ final class MonitoringIT {
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
   private static BrowserTab tab;
 
   @BeforeAll
   static void startAndFeed() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     program.runSuccessfully(
-        "link", "put", "access", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+        "link", "put", "access", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(1, 50));
     cluster.awaitBindings(2, "2001:db8:a::1", 50);
     tab = BrowserTab.open(directory.resolve("browser"), url(2, "/"));
@@ -65,7 +64,7 @@ final class MonitoringIT {
   }
 
   private static String url(int node, String path) {
-    return "http://127.0.0.1:" + cluster.httpPort(node) + path;
+    return "http://127.0.0.1:" + cluster.node(node).httpPort() + path;
   }
 
   private static HttpResponse<String> get(int node, String path) throws Exception {
@@ -78,11 +77,11 @@ final class MonitoringIT {
     return program.run(
         "health",
         "--server",
-        cluster.apiAddress(1),
+        cluster.node(1).apiAddress(),
         "--server",
-        cluster.apiAddress(2),
+        cluster.node(2).apiAddress(),
         "--server",
-        cluster.apiAddress(3));
+        cluster.node(3).apiAddress());
   }
 
   @Test
@@ -206,7 +205,10 @@ final class MonitoringIT {
   void search_byMacOrInvalidValue_showsTheLeaseOrTheError() throws Exception {
     search("02-00-5E-20-00-07");
     tab.awaitText("#search", "1 lease for", "2001:db8:a::1007", "History of 2001:db8:a::1007");
-    assertThat(cluster.log(2)).containsPattern("event=lookup by=http .*02-00-5E-20-00-07");
+    cluster
+        .node(2)
+        .awaitLog(
+            log -> assertThat(log).containsPattern("event=lookup by=http .*02-00-5E-20-00-07"));
 
     search("   ");
     tab.awaitText("#search-status", "the value to search for is empty");
@@ -223,9 +225,7 @@ final class MonitoringIT {
   void timeline_reassignedAddress_showsBothHoldersAndAnswersForATime() throws Exception {
     long first = Instant.now().getEpochSecond();
     cluster.feed(1, put(FIRST_HOLDER, first));
-    await()
-        .atMost(ReadinessPoller.READY_TIMEOUT)
-        .until(() -> Instant.now().getEpochSecond() > first + 1);
+    await().atMost(Cluster.TIMEOUT).until(() -> Instant.now().getEpochSecond() > first + 1);
     cluster.feed(1, put(SECOND_HOLDER, Instant.now().getEpochSecond()));
 
     search(MOVED_ADDRESS);
@@ -298,7 +298,7 @@ final class MonitoringIT {
     for (String path : List.of("/status.json", "/readyz")) {
       // These pages show the node's own store, and a follower may not have applied the lease yet.
       await()
-          .atMost(ReadinessPoller.READY_TIMEOUT)
+          .atMost(Cluster.TIMEOUT)
           .untilAsserted(() -> assertThat(get(1, path).body()).contains(unlinked));
       assertThat(getThroughProxy(path).body()).contains("unknown links").doesNotContain(unlinked);
     }
@@ -325,7 +325,7 @@ final class MonitoringIT {
   @Test
   @Order(8)
   void console_oneNodeDead_showsDegraded() throws Exception {
-    cluster.kill9(1);
+    cluster.node(1).kill();
 
     tab.awaitText(
         "#state", "Cluster degraded", "n1 is unreachable", "one more failure stops the cluster");
@@ -335,7 +335,7 @@ final class MonitoringIT {
   @Test
   @Order(9)
   void quorumLost_isReportedByHealthReadinessAndConsole() throws Exception {
-    cluster.kill9(3);
+    cluster.node(3).kill();
 
     await()
         .atMost(Duration.ofSeconds(60))
@@ -375,7 +375,7 @@ final class MonitoringIT {
   @Test
   @Order(11)
   void console_ownNodeDead_isMarkedOutOfDate() throws Exception {
-    cluster.kill9(2);
+    cluster.node(2).kill();
 
     tab.awaitText("#state", "No status from n2", "out of date");
     assertThat(tab.evaluate("document.title")).startsWith("No status from n2");

@@ -3,14 +3,15 @@ package bindery.deploy.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.ReadinessPoller;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
+import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,23 +24,21 @@ final class InterruptedDownloadIT {
       throws Exception {
     Path target = Files.createDirectory(directory.resolve("target"));
     try (ServerSocket node = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      node.setSoTimeout((int) ReadinessPoller.READY_TIMEOUT.toMillis());
-      Process process =
+      node.setSoTimeout((int) Cluster.TIMEOUT.toMillis());
+      RestartableProcess process =
           PackagedProgram.unpack(directory)
               .start(
                   directory.resolve("log"),
-                  List.of(),
+                  Map.of(),
                   group,
                   command,
                   target.resolve("file").toString(),
                   "--timeout=2m",
                   "--server=127.0.0.1:" + node.getLocalPort());
-      try (Socket call = node.accept()) {
+      try (process;
+          Socket call = node.accept()) {
         assertThat(target).as("while %s is open", call).isNotEmptyDirectory();
-        process.destroy();
-        assertThat(process.waitFor(1, TimeUnit.MINUTES)).isTrue();
-      } finally {
-        process.destroyForcibly();
+        process.stop(Duration.ofMinutes(1));
       }
     }
     assertThat(target).isEmptyDirectory();

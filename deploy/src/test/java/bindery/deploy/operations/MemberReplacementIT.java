@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,12 +24,12 @@ final class MemberReplacementIT {
   @TempDir private Path directory;
 
   private PackagedProgram program;
-  private DevClusterProcess cluster;
+  private Cluster cluster;
 
   @BeforeEach
   void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
   }
 
   @AfterEach
@@ -42,44 +42,45 @@ final class MemberReplacementIT {
   void snapshot_savedWithoutQuorum_bootstrapsNewCluster() throws Exception {
     Path file = directory.resolve("saved.snapshot");
     program.runSuccessfully(
-        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(0, LINES));
     program.runSuccessfully(
         "snapshot",
         "save",
         directory.resolve("whole").toString(),
         "--server",
-        cluster.apiAddress(2));
+        cluster.node(2).apiAddress());
     program.runSuccessfully("snapshot", "verify", directory.resolve("whole").toString());
-    cluster.kill9(2);
-    cluster.kill9(3);
+    cluster.node(2).kill();
+    cluster.node(3).kill();
     PackagedProgram.CommandResult refused =
-        program.run("snapshot", "save", file.toString(), "--server", cluster.apiAddress(1));
+        program.run("snapshot", "save", file.toString(), "--server", cluster.node(1).apiAddress());
     assertThat(refused.exitCode()).isNotZero();
     assertThat(file).doesNotExist();
     program.runSuccessfully(
-        "snapshot", "save", file.toString(), "--local", "--server", cluster.apiAddress(1));
-    cluster.kill9(1);
+        "snapshot", "save", file.toString(), "--local", "--server", cluster.node(1).apiAddress());
+    cluster.node(1).kill();
 
+    cluster.addNode();
     PackagedProgram.CommandResult restored =
         program.runSuccessfully(
             "snapshot",
             "restore",
             file.toString(),
             "--data",
-            cluster.dataDirectory(4).toString(),
+            cluster.node(4).dataDirectory().toString(),
             "--node",
             "n4",
             "--cluster",
             "dev");
     assertThat(restored.out()).contains("leases " + LINES);
-    cluster.startAsSingleNodeCluster(4);
+    cluster.node(4).start();
     cluster.awaitServing(4);
     cluster.awaitBindings(4, "2001:db8:a::1", LINES);
     cluster.feed(4, JsonPutLines.of(LINES, LINES));
     cluster.awaitBindings(4, "2001:db8:a::1", 2 * LINES);
-    cluster.stop(4);
-    program.runSuccessfully("snapshot", "verify", cluster.dataDirectory(4).toString());
+    cluster.node(4).stop();
+    program.runSuccessfully("snapshot", "verify", cluster.node(4).dataDirectory().toString());
     byte[] bytes = Files.readAllBytes(file);
     bytes[bytes.length / 2] ^= 1;
     Files.write(file, bytes);
@@ -91,21 +92,32 @@ final class MemberReplacementIT {
   @Test
   void replace_memberThatLostItsDisk_restoresFullMembership() throws Exception {
     program.runSuccessfully(
-        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(0, LINES));
-    cluster.kill9(3);
+    cluster.node(3).kill();
 
+    cluster.addJoiningNode();
     PackagedProgram.CommandResult early =
         program.run(
-            "member", "add", "n4", cluster.raftAddress(4), "--server", cluster.apiAddress(1));
+            "member",
+            "add",
+            "n4",
+            cluster.node(4).raftAddress(),
+            "--server",
+            cluster.node(1).apiAddress());
     assertThat(early.exitCode()).isEqualTo(5);
     assertThat(early.err()).contains("n4 does not respond").contains("join: true");
 
-    cluster.startJoiningMember(4);
-    cluster.awaitListening(4);
+    cluster.node(4).start();
+    cluster.node(4).awaitListening();
     program.runSuccessfully(
-        "member", "add", "n4", cluster.raftAddress(4), "--server", cluster.apiAddress(1));
-    cluster.awaitReady(4);
+        "member",
+        "add",
+        "n4",
+        cluster.node(4).raftAddress(),
+        "--server",
+        cluster.node(1).apiAddress());
+    cluster.node(4).awaitReady();
     cluster.awaitBindings(4, "2001:db8:a::1", LINES); // a learner answers queries
     await()
         .atMost(Duration.ofSeconds(60))
@@ -116,39 +128,42 @@ final class MemberReplacementIT {
                     "replace",
                     "n3",
                     "n4",
-                    cluster.raftAddress(4),
+                    cluster.node(4).raftAddress(),
                     "--server",
-                    cluster.apiAddress(2)));
+                    cluster.node(2).apiAddress()));
     cluster.awaitBindings(4, "2001:db8:a::1", LINES);
-    assertThat(program.runSuccessfully("member", "list", "--server", cluster.apiAddress(4)).out())
+    assertThat(
+            program
+                .runSuccessfully("member", "list", "--server", cluster.node(4).apiAddress())
+                .out())
         .contains("n4", "leader")
         .doesNotContain("n3", "learner");
     program.runSuccessfully(
         "hash",
         "--server",
-        cluster.apiAddress(1),
+        cluster.node(1).apiAddress(),
         "--server",
-        cluster.apiAddress(2),
+        cluster.node(2).apiAddress(),
         "--server",
-        cluster.apiAddress(4));
+        cluster.node(4).apiAddress());
 
     // The new member votes: the cluster stays available when another member dies.
-    cluster.kill9(1);
+    cluster.node(1).kill();
     cluster.feed(4, JsonPutLines.of(LINES, LINES));
     cluster.awaitBindings(4, "2001:db8:a::1", 2 * LINES);
     cluster.awaitBindings(2, "2001:db8:a::1", 2 * LINES);
     // It restarts from its own data, with its original configuration.
-    cluster.restart(1);
+    cluster.node(1).start();
     cluster.awaitServing(1);
-    cluster.kill9(4);
-    cluster.restart(4);
+    cluster.node(4).kill();
+    cluster.node(4).start();
     cluster.awaitServing(4);
     cluster.awaitBindings(4, "2001:db8:a::1", 2 * LINES);
 
-    program.runSuccessfully("move-leader", "n4", "--server", cluster.apiAddress(1));
+    program.runSuccessfully("move-leader", "n4", "--server", cluster.node(1).apiAddress());
     assertThat(
             program
-                .runSuccessfully("status", "-o", "json", "--server", cluster.apiAddress(4))
+                .runSuccessfully("status", "-o", "json", "--server", cluster.node(4).apiAddress())
                 .out())
         .contains("\"role\":\"leader\"");
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.DocCommands;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -36,23 +37,23 @@ final class OperateDocIT {
   private int nodePlayingN3 = 3;
 
   // Replaces the document's names, ports and directories with those of the test.
-  private String toTestEnvironment(String commands, DevClusterProcess cluster) {
+  private String toTestEnvironment(String commands, Cluster cluster) {
     return SERVER
         .matcher(commands)
         .replaceAll(
             name -> {
               int node = Integer.parseInt(name.group(1));
-              return "--server " + cluster.apiAddress(node == 3 ? nodePlayingN3 : node);
+              return "--server " + cluster.node(node == 3 ? nodePlayingN3 : node).apiAddress();
             })
-        .replace("10.0.0.4:5471", cluster.raftAddress(4))
+        .replace("10.0.0.4:5471", cluster.node(4).raftAddress())
         .replace("/var/lib/bindery/restored", restored.toString());
   }
 
   // Replaces the test's ports and directories in the output with those of the document.
-  private String toDocEnvironment(String printed, DevClusterProcess cluster) {
+  private String toDocEnvironment(String printed, Cluster cluster) {
     String text = printed.replace(restored.toString(), "/var/lib/bindery/restored");
     for (int node = 1; node <= 4; node++) {
-      text = text.replace(cluster.raftAddress(node), "10.0.0." + node + ":5471");
+      text = text.replace(cluster.node(node).raftAddress(), "10.0.0." + node + ":5471");
     }
     return text;
   }
@@ -79,10 +80,11 @@ final class OperateDocIT {
   @Test
   void documentedCommands_produceDocumentedOutput() throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);
-    try (DevClusterProcess cluster =
-        DevClusterProcess.start(program, directory.resolve("cluster"), "BINDERY_LOG_FORMAT=json")) {
+    try (Cluster cluster = Cluster.likeDev(program, directory.resolve("cluster"))) {
+      cluster.setEnvironment(Map.of("BINDERY_LOG_FORMAT", "json")).start().awaitServing(1, 2, 3);
+      cluster.addJoiningNode();
       program.runSuccessfully(
-          "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+          "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
       cluster.feed(1, JsonPutLines.of(0, LINES));
       String caDirectory = directory.resolve("bindery-ca").toString();
       program.runSuccessfully("cert", "ca", "--cluster", "edge-north", "--dir", caDirectory);
@@ -110,9 +112,11 @@ final class OperateDocIT {
         }
         boolean replaces = block.commands().contains("member replace");
         if (replaces) {
-          cluster.kill9(3); // The document assumes that n3 is lost and that a new machine is ready.
-          cluster.startJoiningMember(4);
-          cluster.awaitListening(4);
+          cluster
+              .node(3)
+              .kill(); // The document assumes that n3 is lost and that a new machine is ready.
+          cluster.node(4).start();
+          cluster.node(4).awaitListening();
         }
         outputs.add(run(program, toTestEnvironment(block.commands(), cluster)));
         block.assertOutput(toDocEnvironment(outputs.get(outputs.size() - 1), cluster));
@@ -132,7 +136,7 @@ final class OperateDocIT {
       assertThat(outputs.get(6)).contains("at level");
 
       for (int node : List.of(1, 2, 4)) {
-        assertJsonLog(cluster.log(node));
+        assertJsonLog(cluster.node(node).log());
       }
     }
   }

@@ -3,7 +3,7 @@ package bindery.deploy.operations;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -19,12 +19,12 @@ final class RecoverIT {
   @TempDir private Path directory;
 
   private static PackagedProgram.CommandResult recover(
-      PackagedProgram program, DevClusterProcess cluster, String lost) {
+      PackagedProgram program, Cluster cluster, String lost) {
     return program.run(
         "recover",
-        cluster.dataDirectory(1).toString(),
+        cluster.node(1).dataDirectory().toString(),
         "--into",
-        cluster.dataDirectory(4).toString(),
+        cluster.node(4).dataDirectory().toString(),
         "--node",
         "n4",
         "--lost",
@@ -34,29 +34,30 @@ final class RecoverIT {
   @Test
   void recover_lastSurvivorsDirectory_bootstrapsNewCluster() throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);
-    try (DevClusterProcess cluster =
-        DevClusterProcess.start(program, directory.resolve("cluster"))) {
+    try (Cluster cluster = Cluster.startLikeDev(program, directory.resolve("cluster"))) {
       PackagedProgram.CommandResult put =
-          program.run("link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+          program.run(
+              "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
       assertThat(put.exitCode()).as(put.err()).isZero();
       cluster.feed(1, JsonPutLines.of(0, LINES));
       cluster.awaitBindings(1, "2001:db8:a::1", LINES);
-      cluster.kill9(3);
+      cluster.node(3).kill();
+      cluster.addNode();
 
       PackagedProgram.CommandResult whileRunning = recover(program, cluster, "n2,n3");
       assertThat(whileRunning.exitCode()).isEqualTo(1);
       assertThat(whileRunning.err()).contains("is in use by process");
-      cluster.kill9(1);
+      cluster.node(1).kill();
       PackagedProgram.CommandResult lostMemberReachable = recover(program, cluster, "n2,n3");
       assertThat(lostMemberReachable.exitCode()).isEqualTo(1);
       assertThat(lostMemberReachable.err())
-          .contains("n2 is listed as lost, but", cluster.raftAddress(2));
-      cluster.kill9(2);
+          .contains("n2 is listed as lost, but", cluster.node(2).raftAddress());
+      cluster.node(2).kill();
       PackagedProgram.CommandResult tooFewLost = recover(program, cluster, "n3");
       assertThat(tooFewLost.exitCode()).isEqualTo(1);
       assertThat(tooFewLost.err())
           .contains("remains and can elect a leader", "bindery member replace");
-      assertThat(cluster.dataDirectory(4)).doesNotExist();
+      assertThat(cluster.node(4).dataDirectory()).doesNotExist();
 
       PackagedProgram.CommandResult recovered = recover(program, cluster, "n2,n3");
       assertThat(recovered.exitCode()).as(recovered.err()).isZero();
@@ -64,7 +65,7 @@ final class RecoverIT {
       assertThat(recovered.err()).contains("Next:", "ever runs again");
       assertThat(recover(program, cluster, "n2,n3").err()).contains("is not empty");
 
-      cluster.startAsSingleNodeCluster(4);
+      cluster.node(4).start();
       cluster.awaitServing(4);
       cluster.awaitBindings(4, "2001:db8:a::1", LINES);
       cluster.feed(4, JsonPutLines.of(LINES, LINES));

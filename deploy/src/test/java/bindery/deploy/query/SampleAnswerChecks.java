@@ -8,7 +8,7 @@ import bindery.deploy.judge.TsharkDecoder;
 import bindery.deploy.judge.TsharkDecoder.DecodedPacket;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.client.RawDhcpOption;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.router.ParsedClientData;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
@@ -45,7 +45,7 @@ abstract class SampleAnswerChecks {
   private final Path directory;
 
   private final PackagedProgram program;
-  private final DevClusterProcess cluster;
+  private final Cluster cluster;
   private final KeaOracle oracle;
   private final String importOutput;
 
@@ -82,7 +82,11 @@ abstract class SampleAnswerChecks {
         program.run(
             "hash",
             "--server",
-            cluster.apiAddress(1) + "," + cluster.apiAddress(2) + "," + cluster.apiAddress(3),
+            cluster.node(1).apiAddress()
+                + ","
+                + cluster.node(2).apiAddress()
+                + ","
+                + cluster.node(3).apiAddress(),
             "-o",
             "json");
     assertThat(result.exitCode()).as(result.err()).isZero();
@@ -171,7 +175,7 @@ abstract class SampleAnswerChecks {
   private void assertEveryNodeReturns(byte[] query, List<Binding> expected, boolean relayData)
       throws Exception {
     for (int node = 1; node <= 3; node++) {
-      Answer answer = SocketRequestor.send(cluster.leasequeryPort(node), query);
+      Answer answer = SocketRequestor.send(cluster.node(node).leasequeryPort(), query);
       assertFraming(answer);
       assertContent(answer.clientData(), expected, relayData);
       // tshark needs only one node's frames, since the content is compared on every node.
@@ -250,7 +254,7 @@ abstract class SampleAnswerChecks {
   @AfterEach
   void assertWireFormat() throws Exception {
     List<DecodedPacket> packets =
-        TsharkDecoder.decode(directory, cluster.leasequeryPort(1), receivedFrames);
+        TsharkDecoder.decode(directory, cluster.node(1).leasequeryPort(), receivedFrames);
     assertThat(packets).hasSameSizeAs(receivedFrames);
     for (int i = 0; i < packets.size(); i++) {
       DecodedPacket packet = packets.get(i);

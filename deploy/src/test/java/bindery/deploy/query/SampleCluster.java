@@ -2,7 +2,7 @@ package bindery.deploy.query;
 
 import bindery.deploy.judge.KeaOracle;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -13,8 +13,7 @@ import java.nio.file.Path;
  * @param oracle the expected answers
  * @param importOutput the output of the commands that imported the links and leases
  */
-record SampleCluster(
-    PackagedProgram program, DevClusterProcess nodes, KeaOracle oracle, String importOutput)
+record SampleCluster(PackagedProgram program, Cluster nodes, KeaOracle oracle, String importOutput)
     implements AutoCloseable {
   /** Starts the nodes in a directory and imports the sample. */
   static SampleCluster start(Path directory) throws IOException, InterruptedException {
@@ -23,7 +22,7 @@ record SampleCluster(
     Path leases = sample.resolve("kea-leases6.csv");
     KeaOracle oracle = KeaOracle.read(config, leases);
     PackagedProgram program = PackagedProgram.unpack(directory);
-    DevClusterProcess nodes = DevClusterProcess.start(program, directory.resolve("cluster"));
+    Cluster nodes = Cluster.startLikeDev(program, directory.resolve("cluster"));
     try {
       PackagedProgram.CommandResult imported =
           program.runSuccessfully(
@@ -33,7 +32,7 @@ record SampleCluster(
               "--source",
               "kea",
               "--server",
-              nodes.apiAddress(1));
+              nodes.node(1).apiAddress());
       PackagedProgram.CommandResult fed =
           program.runSuccessfully(
               "feed",
@@ -42,7 +41,7 @@ record SampleCluster(
               "--source",
               "kea",
               "--server",
-              nodes.apiAddress(2));
+              nodes.node(2).apiAddress());
       return new SampleCluster(
           program, nodes, oracle, imported.out() + imported.err() + fed.out() + fed.err());
     } catch (AssertionError e) {

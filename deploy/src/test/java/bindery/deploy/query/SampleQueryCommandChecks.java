@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.deploy.judge.KeaOracle;
 import bindery.deploy.judge.KeaOracle.Binding;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ abstract class SampleQueryCommandChecks {
   private final Path directory;
 
   private final PackagedProgram program;
-  private final DevClusterProcess cluster;
+  private final Cluster cluster;
   private final KeaOracle oracle;
 
   SampleQueryCommandChecks(SampleCluster sample, Path directory) {
@@ -91,7 +91,7 @@ abstract class SampleQueryCommandChecks {
                 "relay "
                     + WEST
                     + " --relay-data --server "
-                    + cluster.leasequeryAddress(1)
+                    + cluster.node(1).leasequeryAddress()
                     + " 2>err"));
 
     assertThat(result.exitCode()).isZero();
@@ -156,7 +156,7 @@ abstract class SampleQueryCommandChecks {
     ShellResult result =
         shell(
             queryCommand("relay " + EAST + " -o routes --interface eth1 --server ")
-                + cluster.leasequeryAddress(2)
+                + cluster.node(2).leasequeryAddress()
                 + " >routes 2>err; cat err");
     List<String> routes = Files.readAllLines(directory.resolve("routes"));
     Set<String> expected =
@@ -178,10 +178,10 @@ abstract class SampleQueryCommandChecks {
     ShellResult result =
         shell(
             queryCommand("link 2001:db8:a1::1 -o pcap --relay-data --server ")
-                + cluster.leasequeryAddress(3)
+                + cluster.node(3).leasequeryAddress()
                 + " >query.pcap 2>err; echo $?; tshark -r query.pcap -o tcp.check_checksum:TRUE -d"
                 + " tcp.port=="
-                + cluster.leasequeryPort(3)
+                + cluster.node(3).leasequeryPort()
                 + ",dhcpv6.bulk_leasequery -T fields -E 'separator=;' -e"
                 + " dhcpv6.bulk_leasequery.msgtype -e _ws.malformed -e tcp.checksum.status -e"
                 + " tcp.analysis.flags 2>tshark.err; echo $?; cat tshark.err | grep -v"
@@ -217,7 +217,7 @@ abstract class SampleQueryCommandChecks {
             EAST,
             "--diff",
             "--server",
-            cluster.leasequeryAddress(1) + "," + cluster.leasequeryAddress(2));
+            cluster.node(1).leasequeryAddress() + "," + cluster.node(2).leasequeryAddress());
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     assertThat(result.out()).isEmpty();
@@ -227,16 +227,16 @@ abstract class SampleQueryCommandChecks {
   @Test
   void all_threeNodes_equalsSingleNodeAnswer() {
     String servers =
-        cluster.leasequeryAddress(1)
+        cluster.node(1).leasequeryAddress()
             + ","
-            + cluster.leasequeryAddress(2)
+            + cluster.node(2).leasequeryAddress()
             + ","
-            + cluster.leasequeryAddress(3);
+            + cluster.node(3).leasequeryAddress();
     PackagedProgram.CommandResult merged =
         program.runSuccessfully("query", "relay", WEST, "--all", "--count", "--server", servers);
     PackagedProgram.CommandResult single =
         program.runSuccessfully(
-            "query", "relay", WEST, "--count", "--server", cluster.leasequeryAddress(1));
+            "query", "relay", WEST, "--count", "--server", cluster.node(1).leasequeryAddress());
 
     assertThat(merged.out()).isEqualTo(single.out()).contains("bindings ");
   }
@@ -253,7 +253,7 @@ abstract class SampleQueryCommandChecks {
             "csv",
             "--relay-data",
             "--server",
-            cluster.leasequeryAddress(1));
+            cluster.node(1).leasequeryAddress());
 
     assertThat(result.exitCode()).as(result.err()).isZero();
     long leases =

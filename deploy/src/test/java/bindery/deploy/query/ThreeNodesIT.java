@@ -3,8 +3,9 @@ package bindery.deploy.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.DurableFiles;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
@@ -31,12 +32,12 @@ final class ThreeNodesIT {
   @TempDir private static Path directory;
 
   private static PackagedProgram program;
-  private static DevClusterProcess cluster;
+  private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = DevClusterProcess.start(program, directory.resolve("cluster"));
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
   }
 
   @AfterAll
@@ -47,7 +48,8 @@ final class ThreeNodesIT {
   private static Set<String> clientsAt(int node) throws Exception {
     byte[] link = InetAddress.getByName("2001:db8:a::77").getAddress();
     Answer answer =
-        SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(link, false));
+        SocketRequestor.send(
+            cluster.node(node).leasequeryPort(), SocketRequestor.byLink(link, false));
     Set<String> clients = new TreeSet<>();
     answer.clientData().forEach(data -> clients.add(data.client()));
     return clients;
@@ -68,7 +70,8 @@ final class ThreeNodesIT {
     for (int node = 1; node <= 3; node++) {
       Answer answer =
           SocketRequestor.send(
-              cluster.leasequeryPort(node), SocketRequestor.byClient(client, new byte[16], false));
+              cluster.node(node).leasequeryPort(),
+              SocketRequestor.byClient(client, new byte[16], false));
       assertThat(answer.status()).isEqualTo(11); // QueryTerminated, V-26
     }
   }
@@ -77,7 +80,8 @@ final class ThreeNodesIT {
   @Order(2)
   void feed_oneLine_isFoundByLinkOnEveryNode() throws Exception {
     PackagedProgram.CommandResult put =
-        program.run("link", "put", "access", "2001:db8:a::/64", "--server", cluster.apiAddress(2));
+        program.run(
+            "link", "put", "access", "2001:db8:a::/64", "--server", cluster.node(2).apiAddress());
     assertThat(put.exitCode()).as(put.err()).isZero();
 
     cluster.feedWithFailover(3, JsonPutLines.of(1, 1));
@@ -92,13 +96,13 @@ final class ThreeNodesIT {
   void kill9_anyNode_othersAcceptUpdatesAndItCatchesUpAfterRestart() throws Exception {
     int fed = 1;
     for (int node = 1; node <= 3; node++) {
-      cluster.kill9(node);
+      cluster.node(node).kill();
       int survivor = node % 3 + 1;
       cluster.feedWithFailover(survivor, JsonPutLines.of(fed + 1, 50));
       fed += 50;
       assertThat(clientsAt(survivor)).isEqualTo(expectedClients(fed));
 
-      cluster.restart(node);
+      cluster.node(node).start();
       cluster.awaitServing(node);
       int expectedCount = fed;
       int queriedNode = node;
@@ -122,7 +126,7 @@ final class ThreeNodesIT {
               "-o",
               "json",
               "--server",
-              cluster.leasequeryAddress(node));
+              cluster.node(node).leasequeryAddress());
       assertThat(answer.exitCode()).as(answer.err()).isZero();
       assertThat(answer.lines()).hasSize(151);
     }
@@ -131,31 +135,23 @@ final class ThreeNodesIT {
   @Test
   @Order(5)
   void node_sigterm_exitsWithZeroAndRestarts() throws Exception {
-    cluster.restartedProcess(3).destroy(); // SIGTERM
-    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.restartedProcess(3).isAlive());
-    assertThat(cluster.restartedProcess(3).exitValue()).isZero();
-    assertThat(cluster.log(3)).contains("event=stopped");
+    assertThat(cluster.node(3).stop()).isZero();
+    assertThat(cluster.node(3).log()).contains("event=stopped");
 
-    cluster.restart(3);
+    cluster.node(3).start();
     cluster.awaitServing(3);
   }
 
   @Test
   @Order(6)
   void node_emptyDataDirectoryUnderOldName_refusesToStart() throws Exception {
-    cluster.kill9(2);
-    deleteRecursively(cluster.dataDirectory(2));
-    cluster.restart(2);
+    cluster.node(2).kill();
+    DurableFiles.delete(cluster.node(2).dataDirectory());
+    cluster.node(2).start();
 
-    await().atMost(Duration.ofSeconds(60)).until(() -> !cluster.restartedProcess(2).isAlive());
-    assertThat(cluster.restartedProcess(2).exitValue()).isEqualTo(1);
-    assertThat(cluster.log(2)).contains("must not vote again under its old name");
+    assertThat(cluster.node(2).process().awaitExit(Duration.ofSeconds(60))).isEqualTo(1);
+    assertThat(cluster.node(2).log()).contains("must not vote again under its old name");
     assertThat(clientsAt(1)).isEqualTo(expectedClients(151));
-  }
-
-  private static void deleteRecursively(Path path) throws Exception {
-    Process process = new ProcessBuilder("rm", "-rf", path.toString()).inheritIO().start();
-    assertThat(process.waitFor()).isZero();
   }
 
   @Test
@@ -167,7 +163,7 @@ final class ThreeNodesIT {
             "--dir",
             directory.resolve("second").toString(),
             "--base-port",
-            cluster.basePort());
+            String.valueOf(cluster.node(1).leasequeryPort() - 1));
     assertThat(second.exitCode()).isEqualTo(1);
     assertThat(second.err()).contains("is in use").contains("--base-port").doesNotContain("ready");
   }

@@ -13,6 +13,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -68,7 +69,7 @@ final class MutualTlsFeedIT {
         "--feeders",
         "2",
         "--server",
-        cluster.apiAddress(1));
+        cluster.node(1).apiAddress());
   }
 
   // The certificate of a non-member node passes the handshake, but every call fails with
@@ -95,7 +96,13 @@ final class MutualTlsFeedIT {
     List<String> csv =
         new ArrayList<>(
             List.of(
-                "feed", "kea-csv", leases, "--source", "csv", "--server", cluster.apiAddress(1)));
+                "feed",
+                "kea-csv",
+                leases,
+                "--source",
+                "csv",
+                "--server",
+                cluster.node(1).apiAddress()));
     assertThat(cluster.run("", "n9", csv.toArray(new String[0])).exitCode()).isEqualTo(5);
 
     csv.add("--follow");
@@ -114,14 +121,15 @@ final class MutualTlsFeedIT {
             empty,
             "--follow"));
     Path log = directory.resolve("csv.log");
-    Process tailer = program.start(log, List.of(), csv.toArray(new String[0]));
-    try (PythonFeeder python =
-        PythonFeeder.start(
-            program, directory, List.of(cluster.apiAddress(1)), example.toArray(new String[0]))) {
+    try (var tailer = program.start(log, Map.of(), csv.toArray(new String[0]));
+        PythonFeeder python =
+            PythonFeeder.start(
+                program,
+                directory,
+                List.of(cluster.node(1).apiAddress()),
+                example.toArray(new String[0]))) {
       python.awaitLogged("UNAUTHENTICATED", 2);
-      await()
-          .atMost(TIMEOUT)
-          .until(() -> Files.readString(log).contains("node n9 is not a member"));
+      await().atMost(TIMEOUT).until(() -> tailer.log().contains("node n9 is not a member"));
       for (String suffix : List.of(".key", ".crt")) {
         Files.move(
             pki.resolve("renewed" + suffix),
@@ -135,25 +143,21 @@ final class MutualTlsFeedIT {
           .until(
               () ->
                   cluster
-                      .run("", "alice", "source", "list", "--server", cluster.apiAddress(1))
+                      .run("", "alice", "source", "list", "--server", cluster.node(1).apiAddress())
                       .out()
                       .contains("kea-csv"));
       assertThat(tailer.isAlive()).isTrue();
-    } finally {
-      tailer.destroyForcibly().waitFor();
     }
   }
 
   @Test
   void nodeAndFeeder_certificatesExpired_startAndRecoverAfterRenewal() throws Exception {
     String pki = cluster.caDirectory().toString();
-    cluster.stop(3);
+    cluster.node(3).stop();
     runTwoYearsAgo("cert", "renew", "n3", "--dir", pki);
     runTwoYearsAgo("cert", "client", "late", "--role", "feeder", "--source", "late", "--dir", pki);
     cluster.installCertificates(3);
-    Path config =
-        cluster.writeConfig(
-            3, MutualTlsCluster.NAME, cluster.tlsDirectory(3), directory.resolve("unused"));
+    Path config = cluster.node(3).writeConfig();
     PackagedProgram.CommandResult check =
         program.run("node", "--config", config.toString(), "--check");
     assertThat(check.exitCode()).isEqualTo(2);
@@ -170,27 +174,26 @@ final class MutualTlsFeedIT {
                 "--feeder",
                 "late",
                 "--server",
-                cluster.apiAddress(3)));
+                cluster.node(3).apiAddress()));
     feed.addAll(cluster.tlsOptions("late"));
     assertThat(program.run(feed.toArray(new String[0])).exitCode()).isEqualTo(2);
 
-    cluster.start(3);
+    cluster.node(3).start();
     feed.add("--follow");
     Path log = directory.resolve("late.log");
-    Process tailer = program.start(log, List.of(), feed.toArray(new String[0]));
-    try {
+    try (var tailer = program.start(log, Map.of(), feed.toArray(new String[0]))) {
       String warning = "event=tls_certificate_invalid";
       await()
           .atMost(TIMEOUT)
-          .until(() -> cluster.log(3).contains(warning) && Files.readString(log).contains(warning));
-      await().atMost(TIMEOUT).until(() -> (cluster.log(1) + cluster.log(2)).contains("expired on"));
+          .until(() -> cluster.node(3).log().contains(warning) && tailer.log().contains(warning));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> (cluster.node(1).log() + cluster.node(2).log()).contains("expired on"));
 
       program.runSuccessfully("cert", "renew", "n3", "late", "--dir", pki);
       cluster.installCertificates(3);
-      cluster.awaitReady(3);
-      await().atMost(TIMEOUT).until(() -> Files.readString(log).contains("resynced"));
-    } finally {
-      tailer.destroyForcibly().waitFor();
+      cluster.node(3).awaitReady();
+      await().atMost(TIMEOUT).until(() -> tailer.log().contains("resynced"));
     }
   }
 
@@ -218,7 +221,7 @@ final class MutualTlsFeedIT {
         "dhcp9",
         "--dir",
         cluster.caDirectory().toString());
-    List<String> nodes = List.of(cluster.apiAddress(1), cluster.apiAddress(2));
+    List<String> nodes = List.of(cluster.node(1).apiAddress(), cluster.node(2).apiAddress());
     Path leaseList = Files.writeString(directory.resolve("held"), "");
     List<String> arguments = new ArrayList<>(cluster.tlsOptions("dhcp9"));
     arguments.addAll(

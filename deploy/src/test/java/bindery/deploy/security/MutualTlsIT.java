@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.MutualTlsCluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.monitoring.BrowserCertificate;
 import bindery.deploy.testbed.monitoring.BrowserTab;
@@ -87,12 +88,19 @@ final class MutualTlsIT {
         .untilAsserted(
             () -> {
               PackagedProgram.CommandResult status =
-                  cluster.run("", "edge-7", "status", "--server", cluster.apiAddress(1));
+                  cluster.run("", "edge-7", "status", "--server", cluster.node(1).apiAddress());
               assertThat(status.exitCode()).as(status.err()).isZero();
             });
     PackagedProgram.CommandResult refused =
         cluster.run(
-            "", "edge-7", "link", "put", "a", "2001:db8:a::/64", "--server", cluster.apiAddress(1));
+            "",
+            "edge-7",
+            "link",
+            "put",
+            "a",
+            "2001:db8:a::/64",
+            "--server",
+            cluster.node(1).apiAddress());
     assertThat(refused.exitCode()).isEqualTo(5);
     assertThat(refused.err()).contains("viewer edge-7 is not allowed to call PutLink");
     assertThat(
@@ -105,7 +113,7 @@ final class MutualTlsIT {
                     "a",
                     "2001:db8:a::/64",
                     "--server",
-                    cluster.apiAddress(2))
+                    cluster.node(2).apiAddress())
                 .exitCode())
         .isZero();
 
@@ -129,7 +137,7 @@ final class MutualTlsIT {
   private static PackagedProgram.CommandResult putLink(String client, String... link) {
     List<String> put = new ArrayList<>(List.of("link", "put"));
     put.addAll(List.of(link));
-    put.addAll(List.of("--server", cluster.apiAddress(1)));
+    put.addAll(List.of("--server", cluster.node(1).apiAddress()));
     return cluster.run("", client, put.toArray(new String[0]));
   }
 
@@ -139,7 +147,7 @@ final class MutualTlsIT {
     String pki = cluster.caDirectory().toString();
     program.runSuccessfully("cert", "client", "nightly", "--role", "backup", "--dir", pki);
     String backups = directory.resolve("backups").toString();
-    String node = cluster.apiAddress(2);
+    String node = cluster.node(2).apiAddress();
 
     PackagedProgram.CommandResult saved =
         cluster.run("", "nightly", "snapshot", "save", backups, "--keep", "1", "--server", node);
@@ -157,7 +165,7 @@ final class MutualTlsIT {
   void console_search_needsHttpsAndACertificate() throws Exception {
     Path profile = directory.resolve("browser");
     BrowserCertificate.install(profile, cluster.caDirectory(), "edge-7");
-    try (BrowserTab tab = BrowserTab.open(profile, "http://" + cluster.httpAddress(1))) {
+    try (BrowserTab tab = BrowserTab.open(profile, "http://" + cluster.node(1).httpAddress())) {
       tab.awaitText("#search", "Search is off", "needs HTTPS");
       assertThat(tab.evaluate("fetch('lookup/relays').then(response => response.status)"))
           .isEqualTo("403");
@@ -169,7 +177,10 @@ final class MutualTlsIT {
       tab.pressEnter();
       tab.awaitText("#search-results", "2001:db8:a::1007");
     }
-    assertThat(cluster.log(1)).containsPattern("event=lookup by=http .*who=\"viewer edge-7\"");
+    cluster
+        .node(1)
+        .awaitLog(
+            log -> assertThat(log).containsPattern("event=lookup by=http .*who=\"viewer edge-7\""));
   }
 
   @Test
@@ -195,7 +206,7 @@ final class MutualTlsIT {
   @Order(3)
   void client_withoutValidCertificate_getsExplanatoryError() throws Exception {
     PackagedProgram.CommandResult plaintext =
-        program.run("status", "--server", cluster.apiAddress(1));
+        program.run("status", "--server", cluster.node(1).apiAddress());
     assertThat(plaintext.exitCode()).isEqualTo(7);
     assertThat(plaintext.err()).contains("if the node uses TLS, specify --ca, --cert and --key");
 
@@ -207,7 +218,7 @@ final class MutualTlsIT {
         program.run(
             "status",
             "--server",
-            cluster.apiAddress(1),
+            cluster.node(1).apiAddress(),
             "--ca",
             foreignCa.resolve("ca.crt").toString(),
             "--cert",
@@ -217,7 +228,7 @@ final class MutualTlsIT {
     assertThat(foreignClient.exitCode()).isEqualTo(7);
     assertThat(foreignClient.err())
         .contains("CN=n1", "is signed by", "which is not a trusted CA in");
-    assertThat(cluster.log(1)).contains("event=tls_refused port=api");
+    cluster.node(1).awaitLog(log -> assertThat(log).contains("event=tls_refused port=api"));
   }
 
   /** Returns the serial number of the certificate that the server at a port presents. */
@@ -312,7 +323,9 @@ final class MutualTlsIT {
       String expected = serialOf(cluster.tlsDirectory(node).resolve("n" + node + ".crt"));
       await().atMost(TIMEOUT).until(() -> presentedSerial(port).equals(expected));
       int nodeNumber = node;
-      await().atMost(TIMEOUT).until(() -> cluster.log(nodeNumber).contains("event=tls_reloaded"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> cluster.node(nodeNumber).log().contains("event=tls_reloaded"));
     }
     assertThat(serialOf(cluster.tlsDirectory(1).resolve("n1.crt"))).isNotEqualTo(before);
     isDone.set(true);
@@ -323,11 +336,11 @@ final class MutualTlsIT {
             "alice",
             "status",
             "--server",
-            cluster.apiAddress(1),
+            cluster.node(1).apiAddress(),
             "--server",
-            cluster.apiAddress(2),
+            cluster.node(2).apiAddress(),
             "--server",
-            cluster.apiAddress(3));
+            cluster.node(3).apiAddress());
     assertThat(status.exitCode()).as(status.err()).isZero();
   }
 
@@ -337,7 +350,10 @@ final class MutualTlsIT {
     String pki = cluster.caDirectory().toString();
     program.runSuccessfully("cert", "client", "bob", "--role", "operator", "--dir", pki);
     for (int node = 1; node <= 3; node++) {
-      assertThat(cluster.run("", "bob", "status", "--server", cluster.apiAddress(node)).exitCode())
+      assertThat(
+              cluster
+                  .run("", "bob", "status", "--server", cluster.node(node).apiAddress())
+                  .exitCode())
           .isZero();
     }
 
@@ -347,7 +363,7 @@ final class MutualTlsIT {
     }
 
     for (int node = 1; node <= 3; node++) {
-      String api = cluster.apiAddress(node);
+      String api = cluster.node(node).apiAddress();
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
@@ -357,7 +373,9 @@ final class MutualTlsIT {
                 assertThat(refused.exitCode()).isEqualTo(7);
                 assertThat(refused.err()).contains("the node rejected the client certificate");
               });
-      assertThat(cluster.log(node)).contains("CN=bob", "is revoked by its CA");
+      cluster
+          .node(node)
+          .awaitLog(log -> assertThat(log).contains("CN=bob", "is revoked by its CA"));
       PackagedProgram.CommandResult other = cluster.run("", "edge-7", "status", "--server", api);
       assertThat(other.exitCode()).as(other.err()).isZero();
     }
@@ -383,34 +401,27 @@ final class MutualTlsIT {
           StandardCopyOption.REPLACE_EXISTING);
     }
     Files.copy(caBundle, core.resolve("ca.crt"), StandardCopyOption.REPLACE_EXISTING);
-    cluster.stop(3);
+    cluster.node(3).stop();
 
     // With the other cluster's certificate in place of n3's, the configuration check fails.
+    cluster.useCertificates(3, core);
+    Node impostor = cluster.node(3).set("data", directory.resolve("impostor"));
     PackagedProgram.CommandResult check =
-        program.run(
-            "node",
-            "--check",
-            "--config",
-            cluster
-                .writeConfig(3, MutualTlsCluster.NAME, core, directory.resolve("checked"))
-                .toString());
+        program.run("node", "--check", "--config", impostor.writeConfig().toString());
     assertThat(check.exitCode()).isEqualTo(2);
     assertThat(check.err())
         .contains("tls.cert: " + core.resolve("n3.crt"))
         .contains("grants no role in cluster edge; it contains bindery:core/node/n3");
 
     // Start the other cluster's n3 at the address of this cluster's n3.
-    cluster.start(
-        3,
-        cluster.writeConfig(3, "core", core, directory.resolve("impostor")),
-        directory.resolve("impostor.log"));
+    impostor.set("cluster", "core").start();
     for (int node = 1; node <= 2; node++) {
       int nodeNumber = node;
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
               () ->
-                  assertThat(cluster.log(nodeNumber))
+                  assertThat(cluster.node(nodeNumber).log())
                       .contains("event=tls_refused port=raft")
                       .contains(
                           "grants no role in cluster edge; it contains bindery:core/node/n3"));

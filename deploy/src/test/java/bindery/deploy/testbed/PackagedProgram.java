@@ -1,16 +1,14 @@
 package bindery.deploy.testbed;
 
-import static org.awaitility.Awaitility.await;
-
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /** Runs {@code bindery} commands from a copy of the packaged program in a test's directory. */
@@ -121,59 +119,14 @@ public final class PackagedProgram {
     return result;
   }
 
-  /** Runs a single node until it is ready or exits, without the build's JVM options for tests. */
-  public void runNodeUntilReady(Path log, String javaOptions)
-      throws IOException, InterruptedException {
-    List<String> command = commandLine("node", "--data", directory + "/data");
-    int port = DevClusterProcess.freeBasePort();
-    for (String listener : List.of("leasequery", "api", "raft", "http")) {
-      command.add("--" + listener + "-listen=127.0.0.1:" + ++port);
-    }
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
-    builder.environment().put("BINDERY_JAVA_OPTS", javaOptions);
-    builder.environment().put("LC_ALL", "C.UTF-8");
-    Process node = builder.start();
-    try {
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .until(() -> !node.isAlive() || Files.readString(log).contains("event=ready"));
-    } finally {
-      node.destroyForcibly().waitFor();
-    }
-  }
-
-  /** Starts {@code bindery ARGUMENTS} and appends its output to a file. */
-  public Process start(Path log, List<String> environment, String... arguments) throws IOException {
-    ProcessBuilder builder =
-        new ProcessBuilder(commandLine(arguments))
-            .redirectInput(ProcessBuilder.Redirect.from(Path.of("/dev/null").toFile()))
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    for (String pair : environment) {
-      int equals = pair.indexOf('=');
-      String name = pair.substring(0, equals);
-      // Append to the JVM options that the build sets for all tests.
-      builder
-          .environment()
-          .merge(
-              name,
-              pair.substring(equals + 1),
-              (inherited, added) ->
-                  name.equals("BINDERY_JAVA_OPTS") ? inherited + " " + added : added);
-    }
-    return builder.start();
-  }
-
   /**
-   * Starts {@code bindery ARGUMENTS} with a pipe as standard input, and appends its output to a
-   * file.
+   * Starts {@code bindery ARGUMENTS} with additional environment variables, and appends its output
+   * to a file. The caller closes the process.
    */
-  public Process startWithPipedInput(Path log, String... arguments) throws IOException {
-    return new ProcessBuilder(commandLine(arguments))
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-        .redirectErrorStream(true)
-        .start();
+  public RestartableProcess start(Path log, Map<String, String> environment, String... arguments) {
+    var process = new RestartableProcess(arguments[0], commandLine(arguments), environment, log);
+    process.start();
+    return process;
   }
 
   /** Returns the command line for {@code bindery ARGUMENTS}. */

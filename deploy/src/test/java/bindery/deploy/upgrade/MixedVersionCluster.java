@@ -4,7 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.feeder.BackgroundFeeder;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.router.BackgroundRequestors;
@@ -30,15 +31,13 @@ final class MixedVersionCluster implements AutoCloseable {
   private static final int MIN_QUERIES = 10;
 
   private final PackagedProgram program;
-  private final Path directory;
-  private final DevClusterProcess nodes;
+  private final Cluster nodes;
 
   /** Clients 1 to this number have been fed. */
   private int clientCount = INITIAL_CLIENTS;
 
-  private MixedVersionCluster(PackagedProgram program, Path directory, DevClusterProcess nodes) {
+  private MixedVersionCluster(PackagedProgram program, Cluster nodes) {
     this.program = program;
-    this.directory = directory;
     this.nodes = nodes;
   }
 
@@ -49,18 +48,19 @@ final class MixedVersionCluster implements AutoCloseable {
    */
   static MixedVersionCluster start(PackagedProgram program, Path directory) throws Exception {
     // Purge the Raft log often, so that a node that loses its store needs a checkpoint.
-    DevClusterProcess nodes =
-        DevClusterProcess.start(
-            program,
-            directory.resolve("cluster"),
-            "BINDERY_RAFT_SNAPSHOT_INTERVAL=5s",
-            "BINDERY_RAFT_KEPT_ENTRIES=200");
-    program.runSuccessfully("link", "put", "a", "2001:db8:a::/64", "--server", nodes.apiAddress(1));
+    Cluster nodes =
+        Cluster.onLoopback(program, directory.resolve("cluster"), 3, Ports.freeBase())
+            .set("raft.snapshot-interval", "5s")
+            .set("raft.kept-entries", 200)
+            .start();
+    nodes.awaitServing(1, 2, 3);
+    program.runSuccessfully(
+        "link", "put", "a", "2001:db8:a::/64", "--server", nodes.node(1).apiAddress());
     nodes.feed(1, JsonPutLines.of(1, INITIAL_CLIENTS));
-    return new MixedVersionCluster(program, directory, nodes);
+    return new MixedVersionCluster(program, nodes);
   }
 
-  DevClusterProcess nodes() {
+  Cluster nodes() {
     return nodes;
   }
 
@@ -75,8 +75,7 @@ final class MixedVersionCluster implements AutoCloseable {
 
   /** Runs the action while a feeder continuously adds new clients. */
   void whileFeeding(Action action) throws Exception {
-    try (BackgroundFeeder feeder =
-        BackgroundFeeder.start(program, nodes, directory, clientCount + 1)) {
+    try (BackgroundFeeder feeder = BackgroundFeeder.start(nodes, clientCount + 1)) {
       action.run();
       clientCount = feeder.finish();
     }
@@ -104,9 +103,9 @@ final class MixedVersionCluster implements AutoCloseable {
     whileQuerying(
         IntStream.of(1, 2, 3).filter(other -> other != node),
         () -> {
-          assertThat(nodes.stop(node)).isZero();
-          nodes.restart(node, next);
-          nodes.awaitReady(node);
+          assertThat(nodes.node(node).stop()).isZero();
+          nodes.node(node).setProgram(next).start();
+          nodes.node(node).awaitReady();
         });
   }
 
@@ -121,7 +120,7 @@ final class MixedVersionCluster implements AutoCloseable {
     for (int node = 1; node <= 3; node++) {
       byte[] link = InetAddress.getByName(LINK).getAddress();
       Set<String> returned = new TreeSet<>();
-      SocketRequestor.send(nodes.leasequeryPort(node), SocketRequestor.byLink(link, false))
+      SocketRequestor.send(nodes.node(node).leasequeryPort(), SocketRequestor.byLink(link, false))
           .clientData()
           .forEach(data -> returned.add(data.client()));
       assertThat(returned).as("n%d", node).isEqualTo(clients);
@@ -132,15 +131,15 @@ final class MixedVersionCluster implements AutoCloseable {
   /** Asserts that all nodes have the same content hash at one revision. */
   void assertHashesMatch() {
     List<String> arguments = new ArrayList<>(List.of("hash"));
-    for (int node = 1; node <= 3; node++) {
-      arguments.addAll(List.of("--server", nodes.apiAddress(node)));
-    }
+    arguments.addAll(nodes.serverOptions());
     program.runSuccessfully(arguments.toArray(new String[0]));
   }
 
   /** Raises the cluster level by one and returns the command's standard error. */
   String finalizeUpgrade() {
-    return program.runSuccessfully("upgrade", "finalize", "--server", nodes.apiAddress(2)).err();
+    return program
+        .runSuccessfully("upgrade", "finalize", "--server", nodes.node(2).apiAddress())
+        .err();
   }
 
   @Override

@@ -49,7 +49,7 @@ final class ReleasedProgramLong {
                                   assertThat(cluster.finalizeUpgrade())
                                       .contains("already at level"))));
       cluster.assertNothingLost();
-      BackupCheck.run(current, directory, cluster.nodes().apiAddress(1));
+      BackupCheck.run(current, directory, cluster.nodes().node(1).apiAddress());
     }
   }
 }

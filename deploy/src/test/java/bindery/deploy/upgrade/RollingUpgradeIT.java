@@ -3,8 +3,9 @@ package bindery.deploy.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.DurableFiles;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.store.BindingStore;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class RollingUpgradeIT {
   private static PackagedProgram old;
   private static PackagedProgram next;
   private static MixedVersionCluster cluster;
-  private static DevClusterProcess nodes;
+  private static Cluster nodes;
 
   @BeforeAll
   static void startCluster() throws Exception {
@@ -65,12 +66,12 @@ final class RollingUpgradeIT {
   }
 
   /** Asserts that at least one of these nodes logged the text. */
-  private static void assertLogged(String event, int... candidates) throws Exception {
-    boolean isLogged = false;
-    for (int node : candidates) {
-      isLogged |= nodes.log(node).contains(event);
-    }
-    assertThat(isLogged).as(event).isTrue();
+  private static void assertLogged(String event, int... candidates) {
+    await(event)
+        .atMost(MixedVersionCluster.TIMEOUT)
+        .until(
+            () ->
+                IntStream.of(candidates).anyMatch(node -> nodes.node(node).log().contains(event)));
   }
 
   @Test
@@ -95,9 +96,9 @@ final class RollingUpgradeIT {
             "upgrade",
             "finalize",
             "--server",
-            nodes.apiAddress(1),
+            nodes.node(1).apiAddress(),
             "--server",
-            nodes.apiAddress(2));
+            nodes.node(2).apiAddress());
     assertThat(refused.exitCode()).as(refused.err()).isEqualTo(5);
     assertThat(refused.err()).contains("the cluster stays at level " + LEVEL, reason);
   }
@@ -125,8 +126,8 @@ final class RollingUpgradeIT {
     nodes.feed(1, renewals.toString());
     cluster.assertNothingLost();
 
-    assertThat(nodes.stop(3)).isZero();
-    Map<String, Integer> formats = RowFormatReader.read(nodes.dataDirectory(3));
+    assertThat(nodes.node(3).stop()).isZero();
+    Map<String, Integer> formats = RowFormatReader.read(nodes.node(3).dataDirectory());
     assertThat(formats).hasSize(clientCount);
     for (int client = 1; client <= before; client++) {
       assertThat(formats).containsEntry(client(client), client <= RENEWED ? 2 : 1);
@@ -137,28 +138,25 @@ final class RollingUpgradeIT {
   @Test
   @Order(4)
   void start_storeLostAtNewLevel_fetchesCheckpointWithBothFormats() throws Exception {
-    deleteRecursively(
-        nodes.dataDirectory(3).resolve("store")); // n3 is still stopped from the previous test
-    nodes.restart(3, next);
-    nodes.awaitReady(3);
+    DurableFiles.delete(
+        nodes
+            .node(3)
+            .dataDirectory()
+            .resolve("store")); // n3 is still stopped from the previous test
+    nodes.node(3).setProgram(next).start();
+    nodes.node(3).awaitReady();
 
     assertLogged("event=checkpoint-fetched", 3);
     cluster.assertNothingLost();
   }
 
-  private static void deleteRecursively(Path path) throws Exception {
-    Process process = new ProcessBuilder("rm", "-rf", path.toString()).inheritIO().start();
-    assertThat(process.waitFor()).isZero();
-  }
-
   @Test
   @Order(5)
   void start_oldVersionOnNewLevelData_failsAndNamesTheLevel() throws Exception {
-    nodes.stop(2);
-    nodes.restart(2, old);
+    nodes.node(2).stop();
+    nodes.node(2).setProgram(old).start();
 
-    await().atMost(MixedVersionCluster.TIMEOUT).until(() -> !nodes.restartedProcess(2).isAlive());
-    assertThat(nodes.restartedProcess(2).exitValue()).isEqualTo(1);
+    assertThat(nodes.node(2).process().awaitExit(MixedVersionCluster.TIMEOUT)).isEqualTo(1);
     assertLogged(
         "requires cluster level "
             + (LEVEL + 1)
@@ -166,8 +164,8 @@ final class RollingUpgradeIT {
             + LEVEL,
         2);
 
-    nodes.restart(2, next);
-    nodes.awaitReady(2);
+    nodes.node(2).setProgram(next).start();
+    nodes.node(2).awaitReady();
     cluster.assertNothingLost();
   }
 }

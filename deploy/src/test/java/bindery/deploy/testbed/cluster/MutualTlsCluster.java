@@ -6,10 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 /**
@@ -22,15 +19,17 @@ public final class MutualTlsCluster implements AutoCloseable {
   private final PackagedProgram program;
   private final Path directory;
   private final Path caDirectory;
-  private final int basePort;
-  private final Map<Integer, Process> nodes = new HashMap<>();
+  private final Cluster cluster;
 
   /** Creates the CA and the node certificates, but starts no node. */
   public MutualTlsCluster(PackagedProgram program, Path directory) throws IOException {
     this.program = program;
     this.directory = directory;
     caDirectory = directory.resolve("pki");
-    basePort = DevClusterProcess.freeBasePort();
+    cluster =
+        Cluster.onLoopback(program, directory, 3, Ports.freeBase())
+            .set("cluster", NAME)
+            .set("leasequery.requestors", List.of(Cluster.LOOPBACK));
     program.runSuccessfully("cert", "ca", "--cluster", NAME, "--dir", caDirectory.toString());
     // No --address is needed: a node certificate always includes 127.0.0.1.
     IntStream.rangeClosed(1, 3)
@@ -41,6 +40,8 @@ public final class MutualTlsCluster implements AutoCloseable {
                     "cert", "node", "n" + node, "--dir", caDirectory.toString()));
     for (int node = 1; node <= 3; node++) {
       installCertificates(node);
+      useCertificates(node, tlsDirectory(node));
+      node(node).set("leasequery.tls-listen", Cluster.LOOPBACK + ":" + leasequeryTlsPort(node));
     }
   }
 
@@ -69,107 +70,31 @@ public final class MutualTlsCluster implements AutoCloseable {
     return directory.resolve("n" + node).resolve("tls");
   }
 
-  /** Writes a node's configuration file and returns its path. */
-  public Path writeConfig(int node, String cluster, Path tlsDirectory, Path data)
-      throws IOException {
-    Path file = Files.createDirectories(data.resolveSibling(cluster)).resolve("bindery.yaml");
-    return Files.writeString(
-        file,
-        """
-        cluster: %s
-        node: n%d
-        data: %s
-        members: { n1: "127.0.0.1:%d", n2: "127.0.0.1:%d", n3: "127.0.0.1:%d" }
-        tls:
-          ca: %s/ca.crt
-          cert: %s/n%d.crt
-          key: %s/n%d.key
-          crl: %s/ca.crl
-        api: { listen: "127.0.0.1:%d" }
-        http: { listen: "127.0.0.1:%d" }
-        leasequery:
-          listen: "127.0.0.1:%d"
-          tls-listen: "127.0.0.1:%d"
-          requestors: [ "127.0.0.1" ]
-        """
-            .formatted(
-                cluster,
-                node,
-                data,
-                port(1, 3),
-                port(2, 3),
-                port(3, 3),
-                tlsDirectory,
-                tlsDirectory,
-                node,
-                tlsDirectory,
-                node,
-                tlsDirectory,
-                port(node, 2),
-                port(node, 4),
-                port(node, 1),
-                port(node, 5)));
+  /** Makes a node read its TLS files from a directory, from its next start. */
+  public void useCertificates(int node, Path from) {
+    node(node)
+        .set("tls.ca", from.resolve("ca.crt"))
+        .set("tls.crl", from.resolve("ca.crl"))
+        .set("tls.cert", from.resolve("n" + node + ".crt"))
+        .set("tls.key", from.resolve("n" + node + ".key"));
   }
 
-  public void start(int node) throws IOException {
-    Path home = directory.resolve("n" + node);
-    start(
-        node,
-        writeConfig(node, NAME, tlsDirectory(node), home.resolve("data")),
-        home.resolve("log"));
+  public Node node(int number) {
+    return cluster.node(number);
   }
 
-  /** Starts a process with the given configuration in place of a node. */
-  public void start(int node, Path config, Path log) throws IOException {
-    nodes.put(node, program.start(log, List.of(), "node", "--config", config.toString()));
-  }
-
-  /** Stops a node with SIGTERM. */
-  public void stop(int node) throws InterruptedException {
-    Process process = nodes.remove(node);
-    process.destroy();
-    if (!process.waitFor(60, TimeUnit.SECONDS)) {
-      process.destroyForcibly();
-      throw new AssertionError("n" + node + " did not stop");
-    }
-  }
-
-  public void startAll() throws IOException {
-    for (int node = 1; node <= 3; node++) {
-      start(node);
-    }
+  /** Starts the nodes without waiting, so that a test can create client certificates meanwhile. */
+  public void startAll() {
+    cluster.nodes().forEach(Node::start);
   }
 
   public void awaitAllReady() {
-    for (int node = 1; node <= 3; node++) {
-      awaitReady(node);
-    }
-  }
-
-  /** Waits until a node reports ready over HTTP. */
-  public void awaitReady(int node) {
-    ReadinessPoller.awaitReady(port(node, 4));
-  }
-
-  private int port(int node, int offset) {
-    return basePort + 10 * (node - 1) + offset;
-  }
-
-  public String apiAddress(int node) {
-    return "127.0.0.1:" + port(node, 2);
-  }
-
-  public String httpAddress(int node) {
-    return "127.0.0.1:" + port(node, 4);
+    cluster.nodes().forEach(Node::awaitReady);
   }
 
   /** Returns a node's TLS leasequery port. */
   public int leasequeryTlsPort(int node) {
-    return port(node, 5);
-  }
-
-  public String log(int node) throws IOException {
-    return Files.readString(directory.resolve("n" + node).resolve("log"));
+    return node(node).httpPort() + 1;
   }
 
   /** Returns the TLS command-line options for the named client. */
@@ -193,21 +118,19 @@ public final class MutualTlsCluster implements AutoCloseable {
   /** Feeds JSON lines to a node with the certificate {@code kea-1}. */
   public PackagedProgram.CommandResult feed(int node, String source, String lines) {
     return run(
-        lines, "kea-1", "feed", "json", "-", "--source", source, "--server", apiAddress(node));
+        lines,
+        "kea-1",
+        "feed",
+        "json",
+        "-",
+        "--source",
+        source,
+        "--server",
+        node(node).apiAddress());
   }
 
   @Override
   public void close() {
-    nodes.values().forEach(Process::destroy);
-    for (Process process : nodes.values()) {
-      try {
-        if (!process.waitFor(40, TimeUnit.SECONDS)) {
-          process.destroyForcibly();
-        }
-      } catch (InterruptedException e) {
-        process.destroyForcibly();
-        Thread.currentThread().interrupt();
-      }
-    }
+    cluster.close();
   }
 }

@@ -1,6 +1,6 @@
 package bindery.deploy.testbed.router;
 
-import bindery.deploy.testbed.cluster.DevClusterProcess;
+import bindery.deploy.testbed.cluster.Cluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.List;
@@ -22,7 +22,7 @@ public final class BackgroundRequestors implements AutoCloseable {
   private static final long PAUSE_MILLIS = 100;
   private static final long STOP_TIMEOUT_SECONDS = 60;
 
-  private final DevClusterProcess cluster;
+  private final Cluster cluster;
   private final byte[] link;
   private final ScheduledExecutorService threads;
   private final AtomicInteger queryCount = new AtomicInteger();
@@ -30,14 +30,14 @@ public final class BackgroundRequestors implements AutoCloseable {
   private final AtomicLong slowestNanos = new AtomicLong();
   private final Queue<String> failures = new ConcurrentLinkedQueue<>();
 
-  private BackgroundRequestors(DevClusterProcess cluster, byte[] link, int nodes) {
+  private BackgroundRequestors(Cluster cluster, byte[] link, int nodes) {
     this.cluster = cluster;
     this.link = link;
     threads = Executors.newScheduledThreadPool(nodes);
   }
 
-  public static BackgroundRequestors start(
-      DevClusterProcess cluster, String link, List<Integer> nodes) throws IOException {
+  public static BackgroundRequestors start(Cluster cluster, String link, List<Integer> nodes)
+      throws IOException {
     BackgroundRequestors requestors =
         new BackgroundRequestors(cluster, InetAddress.getByName(link).getAddress(), nodes.size());
     for (int node : nodes) {
@@ -53,7 +53,8 @@ public final class BackgroundRequestors implements AutoCloseable {
     long startNanos = System.nanoTime();
     try {
       SocketRequestor.Answer answer =
-          SocketRequestor.send(cluster.leasequeryPort(node), SocketRequestor.byLink(link, false));
+          SocketRequestor.send(
+              cluster.node(node).leasequeryPort(), SocketRequestor.byLink(link, false));
       int bindings = answer.clientData().size();
       if (answer.finalStatus() != 0) {
         failures.add("n" + node + " ended an answer with status " + answer.finalStatus());

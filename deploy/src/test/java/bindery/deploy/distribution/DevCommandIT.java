@@ -1,0 +1,41 @@
+package bindery.deploy.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.process.RestartableProcess;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests how {@code bindery dev} supervises a node. {@link QuickstartIT} runs it with three. */
+final class DevCommandIT {
+  @Test
+  void dev_passesEnvironmentToNodeAndReportsItsExit(@TempDir Path directory) throws Exception {
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    RestartableProcess dev =
+        program.start(
+            directory.resolve("dev.log"),
+            Map.of("BINDERY_LOG_FORMAT", "json"),
+            "dev",
+            "--nodes=1",
+            "--dir=" + directory,
+            "--base-port=" + Ports.freeBase());
+    try {
+      dev.awaitLog("n1 ready");
+      long pid = Long.parseLong(Files.readString(directory.resolve("n1/pid")).strip());
+
+      assertThat(ProcessHandle.of(pid).orElseThrow().destroy()).isTrue();
+
+      assertThat(dev.awaitExit(Cluster.TIMEOUT)).isEqualTo(1);
+      assertThat(dev.log()).contains("n1 (process " + pid + ") exited with code 0");
+      assertThat(directory.resolve("n1/log")).content().contains("\"formattedMessage\"");
+    } finally {
+      dev.stop(); // SIGKILL would leave the node running
+    }
+  }
+}
