@@ -54,7 +54,7 @@ final class ContainerFilesIT {
           "PodDisruptionBudget", PodDisruptionBudget.class,
           "StatefulSet", StatefulSet.class);
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Path tls;

@@ -26,7 +26,7 @@ final class PackagedDocsIT {
   private static final Pattern SOURCE_TREE_REFERENCE =
       Pattern.compile("\\bdeploy/|\\bsrc/|\\bmvn |<!-- /?sources|\\b[A-Z]\\w*[a-z](?:Test|IT)\\b");
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static Path home;
 

@@ -85,7 +85,7 @@ final class PrecomputedHelpIT {
           files
               .filter(Files::isRegularFile)
               // a sample is enough
-              .filter(text -> !isColoured(text) || text.getParent().equals(texts))
+              .filter(text -> !isColoured(text) || texts.equals(text.getParent()))
               .toList();
     }
 

@@ -28,7 +28,7 @@ final class NodeKillIT {
 
   private static final String FOLLOWED_RELAY_ID = "0003000102005e1000cc";
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Cluster cluster;
@@ -72,10 +72,7 @@ final class NodeKillIT {
       int queriedNode = node % 3 + 1;
       Answer answer =
           SocketRequestor.send(
-              cluster.node(queriedNode).leasequeryPort(),
-              query,
-              10,
-              cluster.node(node)::kill);
+              cluster.node(queriedNode).leasequeryPort(), query, 10, cluster.node(node)::kill);
       assertThat(content(answer)).isEqualTo(baseline);
       cluster.feedWithFailover(
           queriedNode, JsonPutLines.of(1, 1)); // the two survivors still accept updates

@@ -60,7 +60,7 @@ final class DhcpServerFilesIT {
       }
       """;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Node node;

@@ -29,7 +29,7 @@ final class LeaseFileTailingIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final long SEED = 20_261_128L;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Cluster cluster;

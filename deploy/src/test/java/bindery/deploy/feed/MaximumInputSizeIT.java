@@ -26,7 +26,7 @@ final class MaximumInputSizeIT {
   private static final int PREFIXES = 1_000;
   private static final long TIMEOUT_MINUTES = 5;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Cluster cluster;

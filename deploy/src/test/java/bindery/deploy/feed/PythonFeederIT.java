@@ -45,7 +45,7 @@ final class PythonFeederIT {
   private static final int WINDOW = 64;
   private static final int MAX_DISCONNECTS = 4;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
   private static Cluster cluster;
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -110,7 +111,7 @@ final class RealWorldInputsIT {
                   "Geb\u00e4ude-7", "2001:db8:1::/64 1",
                   "campus", "2001:db8:3::/64 3")));
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static final Map<String, CommandResult> results = new TreeMap<>();
   private static PackagedProgram program;
@@ -240,7 +241,7 @@ final class RealWorldInputsIT {
   @ParameterizedTest
   @MethodSource("leases")
   void leaseFile_irregular_yieldsSameLeasesAsKea(LeaseFileCase input) {
-    CommandResult feed = results.get(input.file);
+    CommandResult feed = Objects.requireNonNull(results.get(input.file));
     assertThat(feed.exitCode()).as(feed.err()).isZero();
     assertThat(returnedLeases)
         .as(feed.err())
@@ -254,7 +255,7 @@ final class RealWorldInputsIT {
   @ParameterizedTest
   @MethodSource("configs")
   void keaConfig_irregular_yieldsSameLinksAsKea(KeaConfigCase input) {
-    CommandResult imported = results.get(input.file);
+    CommandResult imported = Objects.requireNonNull(results.get(input.file));
     assertThat(imported.exitCode()).as(imported.err()).isZero();
     input.links.forEach(
         (name, parts) ->

@@ -37,7 +37,7 @@ final class ResyncIT {
   /** More bindings than one job step processes. */
   private static final int MANY = 12_000;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static Cluster cluster;

@@ -32,7 +32,7 @@ final class UnreliableNetworkFeedIT {
   private static final int MAX_DISCONNECTS = 6;
   private static final int MAX_DROPPED_STREAMS = 4;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
   private static Cluster cluster;
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -103,7 +104,7 @@ public final class KeaOracle {
   }
 
   private void applyRow(Map<String, String> row, Map<String, Binding> holders) throws IOException {
-    boolean prefix = row.get("lease_type").equals("2");
+    boolean prefix = Objects.requireNonNull(row.get("lease_type")).equals("2");
     byte[] address = InetAddress.getByName(row.get("address")).getAddress();
     String key =
         prefix
@@ -118,11 +119,11 @@ public final class KeaOracle {
     if (holder != null) {
       holder.leases.remove(key);
     }
-    String client = row.get("duid").replace(":", "");
+    String client = Objects.requireNonNull(row.get("duid")).replace(":", "");
     if (state == 1 || client.length() < 6) {
       return; // declined: ends the lease and names no client
     }
-    String link = linkOfSubnet.get(Long.parseLong(row.get("subnet_id")));
+    String link = Objects.requireNonNull(linkOfSubnet.get(Long.parseLong(row.get("subnet_id"))));
     Binding binding = bindings.computeIfAbsent(client + "@" + link, k -> new Binding(client, link));
     if (cltt >= binding.cltt) {
       binding.cltt = cltt;

@@ -38,7 +38,7 @@ final class HelpDeskIT {
       "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
           + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context\n";
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
   private static Cluster cluster;
   private static RestartableProcess feeder;

@@ -33,7 +33,7 @@ final class LeaseHistoryIT {
   private static final String BOB = "00:03:00:01:02:00:00:00:00:0b";
   private static final int RELEASED = 3;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
   private static Node node;
   private static RestartableProcess feeder;

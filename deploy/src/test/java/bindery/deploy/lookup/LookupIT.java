@@ -33,7 +33,7 @@ final class LookupIT {
   private static final String BOB = "00020000abcd02";
   private static final String RELAY = "0003000102005e1000aa";
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static MutualTlsCluster cluster;
   private static long grantTime;

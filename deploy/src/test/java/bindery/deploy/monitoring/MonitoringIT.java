@@ -39,7 +39,7 @@ final class MonitoringIT {
   private static final String SECOND_HOLDER = "0003000102005e30000b";
   private static final String MARKUP = "<img src=x onerror=alert(1)><b>" + "w".repeat(120);
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static PackagedProgram program;

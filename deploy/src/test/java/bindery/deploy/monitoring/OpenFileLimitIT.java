@@ -19,7 +19,7 @@ final class OpenFileLimitIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int FILE_LIMIT = 300;
 
-  @TempDir private Path directory;
+  @TempDir private Path directory = Path.of("");
 
   @Test
   void fileLimitReached_isReportedAsSuchAndNotAsDiskFailure() throws Exception {

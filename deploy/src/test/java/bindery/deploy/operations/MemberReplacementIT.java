@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MemberReplacementIT {
   private static final int LINES = 500;
 
-  @TempDir private Path directory;
+  @TempDir private Path directory = Path.of("");
 
   private PackagedProgram program;
   private Cluster cluster;

@@ -30,7 +30,7 @@ final class OperateDocIT {
   private static final long TIMEOUT_SECONDS = 240;
   private static final int LINES = 50;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private final Path restored = directory.resolve("restored");
   // The node that currently plays n3.

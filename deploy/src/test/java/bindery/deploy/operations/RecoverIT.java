@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RecoverIT {
   private static final int LINES = 500;
 
-  @TempDir private Path directory;
+  @TempDir private Path directory = Path.of("");
 
   private static PackagedProgram.CommandResult recover(
       PackagedProgram program, Cluster cluster, String lost) {

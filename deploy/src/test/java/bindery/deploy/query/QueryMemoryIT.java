@@ -27,7 +27,7 @@ final class QueryMemoryIT {
   private static final int DISK_LEASES_DIVISOR = 2;
   private static final long TIMEOUT_MINUTES = 20;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
 

@@ -21,6 +21,7 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -229,7 +230,7 @@ abstract class SampleAnswerChecks {
       assertThat(data.relayData()).isEqualTo(relayData ? binding.relayData : "");
       binding.leases.forEach(
           (key, lease) -> {
-            ParsedClientData.Lifetimes lifetimes = data.leases().get(key);
+            ParsedClientData.Lifetimes lifetimes = Objects.requireNonNull(data.leases().get(key));
             assertLifetime(lifetimes.valid(), lease.validUntil(), now);
             assertLifetime(lifetimes.preferred(), lease.preferredUntil(), now);
           });

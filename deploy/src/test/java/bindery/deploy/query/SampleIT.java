@@ -8,7 +8,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs all read-only tests of the sample data against one shared cluster. */
 final class SampleIT {
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
   private static SampleCluster cluster;
 
   @BeforeAll

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class MutualTlsFeedIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static MutualTlsCluster cluster;

@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -43,7 +44,7 @@ final class MutualTlsIT {
   private static final String LINK = "2001:db8:a::1";
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
   private static MutualTlsCluster cluster;
@@ -242,7 +243,7 @@ final class MutualTlsIT {
     } catch (IOException e) {
       assertThat(presented.get()).as(e.toString()).isNotNull(); // no client certificate
     }
-    return presented.get().getSerialNumber().toString(16);
+    return Objects.requireNonNull(presented.get()).getSerialNumber().toString(16);
   }
 
   private static final class RecordingTrustManager extends X509ExtendedTrustManager {

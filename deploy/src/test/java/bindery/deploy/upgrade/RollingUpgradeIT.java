@@ -28,7 +28,7 @@ final class RollingUpgradeIT {
   private static final int LEVEL = BindingStore.LEVEL_SUPPORTED;
   private static final int RENEWED = 100;
 
-  @TempDir private static Path directory;
+  @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram old;
   private static PackagedProgram next;
