@@ -1,8 +1,8 @@
 package bindery.deploy.judge;
 
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.router.NodeLeaseQueries;
 import bindery.deploy.testbed.router.ParsedClientData;
 import java.io.IOException;
@@ -31,13 +31,13 @@ public final class KeaLeaseComparison {
   private static final int MAX_REMOTE_IDS_QUERIED = 40;
   private static final int MAX_DIFFERENCES_SHOWN = 12;
 
-  private final KeaTestbedNode node;
+  private final Node node;
   private final KeaLeaseSnapshot keaLeases;
   private final Set<String> seen = new HashSet<>();
   private final List<String> differences = new ArrayList<>();
   private int compared;
 
-  private KeaLeaseComparison(KeaTestbedNode node, KeaLeaseSnapshot keaLeases) {
+  private KeaLeaseComparison(Node node, KeaLeaseSnapshot keaLeases) {
     this.node = node;
     this.keaLeases = keaLeases;
   }
@@ -47,10 +47,10 @@ public final class KeaLeaseComparison {
    *
    * @param keaLeases the servers' leases, read while no exchange is in progress
    */
-  public static KeaLeaseComparison compare(KeaLeaseSnapshot keaLeases, KeaTestbedNode node)
+  public static KeaLeaseComparison compare(KeaLeaseSnapshot keaLeases, Node node)
       throws IOException {
     KeaLeaseComparison comparison = new KeaLeaseComparison(node, keaLeases);
-    for (String link : KeaTestConfig.linkAddresses()) {
+    for (String link : LoadNetwork.linkAddresses()) {
       long queryTime = now();
       comparison.compareLink(link, NodeLeaseQueries.byLink(node, link), queryTime);
     }
@@ -61,9 +61,9 @@ public final class KeaLeaseComparison {
 
   /** Compares the output of {@code bindery query link}. */
   public static KeaLeaseComparison compare(
-      KeaLeaseSnapshot keaLeases, KeaTestbedNode node, PackagedProgram program) throws IOException {
+      KeaLeaseSnapshot keaLeases, Node node, PackagedProgram program) throws IOException {
     KeaLeaseComparison comparison = new KeaLeaseComparison(node, keaLeases);
-    for (String link : KeaTestConfig.linkAddresses()) {
+    for (String link : LoadNetwork.linkAddresses()) {
       long queryTime = now();
       comparison.compareLink(link, NodeLeaseQueries.byLink(program, node, link), queryTime);
     }

@@ -3,8 +3,8 @@ package bindery.deploy.judge;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.client.RawDhcpOption;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestConfig;
+import bindery.deploy.testbed.kea.KeaServer;
+import bindery.deploy.testbed.load.LoadNetwork;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
@@ -119,13 +119,13 @@ public final class KeaLeaseSnapshot {
    *     server holds may then have ended, and Kea 2.2 keeps no record of that.
    */
   public static KeaLeaseSnapshot read(
-      List<KeaProcess> servers, Map<KeaProcess, JsonNode> lastResponses, boolean hasOutdatedServer)
+      List<KeaServer> servers, Map<KeaServer, JsonNode> lastResponses, boolean hasOutdatedServer)
       throws IOException {
     KeaLeaseSnapshot snapshot = new KeaLeaseSnapshot(System.currentTimeMillis() / 1_000);
     List<JsonNode> ended = new ArrayList<>();
     Map<String, Integer> holderCounts = new HashMap<>();
     List<JsonNode> downServerLeases = new ArrayList<>();
-    for (KeaProcess kea : servers) {
+    for (KeaServer kea : servers) {
       if (!kea.process().isAlive()) {
         snapshot.isPartial = true;
         leaseArray(lastResponses.getOrDefault(kea, MissingNode.getInstance()))
@@ -294,7 +294,7 @@ public final class KeaLeaseSnapshot {
       }
     }
     return new Lease(
-        KeaTestConfig.linkAddress(lease.get("subnet-id").asLong()),
+        LoadNetwork.linkAddress(lease.get("subnet-id").asLong()),
         client(lease),
         cltt,
         until(cltt, lease.get("preferred-lft").asLong()),

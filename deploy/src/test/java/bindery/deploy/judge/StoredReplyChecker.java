@@ -1,9 +1,10 @@
 package bindery.deploy.judge;
 
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.client.SimulatedDhcpClient;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.client.DhcpLease;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadClient;
 import bindery.deploy.testbed.router.NodeLeaseQueries;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,7 +28,7 @@ public final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker 
   // A node that was just killed does not answer, and an election may take a few seconds.
   private static final long QUERY_TIMEOUT_SECONDS = 20;
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final Path gapFile;
   private final AtomicInteger nextNode = new AtomicInteger();
   private final LongAdder toleratedMismatches = new LongAdder();
@@ -37,7 +38,7 @@ public final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker 
    *
    * @param gapFile the file that exists while a gap is open
    */
-  public StoredReplyChecker(KeaTestbed testbed, Path gapFile) {
+  public StoredReplyChecker(Testbed testbed, Path gapFile) {
     this.testbed = testbed;
     this.gapFile = gapFile;
   }
@@ -48,10 +49,7 @@ public final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker 
   }
 
   @Override
-  public void check(
-      SimulatedDhcpClient client,
-      List<SimulatedDhcpClient.Lease> granted,
-      List<SimulatedDhcpClient.Lease> released)
+  public void check(LoadClient client, List<DhcpLease> granted, List<DhcpLease> released)
       throws IOException {
     boolean isGapOpen = Files.exists(gapFile);
     Set<String> found = queryLeases(client);
@@ -63,7 +61,7 @@ public final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker 
     toleratedMismatches.increment();
     if (!isGapOpen && !Files.exists(gapFile)) {
       throw new AssertionError(
-          HexFormat.of().formatHex(client.duid())
+          client.dhcp().duid()
               + " got a reply, but of the leases in it "
               + missing
               + " is missing, "
@@ -73,18 +71,18 @@ public final class StoredReplyChecker implements DhcpLoadGenerator.ReplyChecker 
     }
   }
 
-  private static Set<String> keys(List<SimulatedDhcpClient.Lease> leases) {
-    return leases.stream().map(SimulatedDhcpClient.Lease::key).collect(Collectors.toSet());
+  private static Set<String> keys(List<DhcpLease> leases) {
+    return leases.stream().map(DhcpLease::key).collect(Collectors.toSet());
   }
 
-  private Set<String> queryLeases(SimulatedDhcpClient client) throws IOException {
+  private Set<String> queryLeases(LoadClient client) throws IOException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(QUERY_TIMEOUT_SECONDS);
     IOException lastError = new IOException("no node is running");
     while (System.nanoTime() < deadline) {
-      List<KeaTestbedNode> running = testbed.runningNodes();
-      KeaTestbedNode node = running.get(Math.floorMod(nextNode.getAndIncrement(), running.size()));
+      List<Node> running = testbed.cluster().runningNodes();
+      Node node = running.get(Math.floorMod(nextNode.getAndIncrement(), running.size()));
       try {
-        return NodeLeaseQueries.byClient(node, client.duid());
+        return NodeLeaseQueries.byClient(node, HexFormat.of().parseHex(client.dhcp().duid()));
       } catch (IOException e) {
         lastError = e;
       }

@@ -2,8 +2,8 @@ package bindery.deploy.judge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.monitoring.PrometheusProcess;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
@@ -30,17 +30,17 @@ public final class WarningMonitor implements AutoCloseable {
   // Lines without an event are from libraries, which report pauses and timeouts.
   private static final Pattern WARNING = Pattern.compile("(WARN|ERROR) .*event=|^Warning: ");
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final PrometheusProcess prometheus;
 
-  private WarningMonitor(KeaTestbed testbed, PrometheusProcess prometheus) {
+  private WarningMonitor(Testbed testbed, PrometheusProcess prometheus) {
     this.testbed = testbed;
     this.prometheus = prometheus;
   }
 
   /** Monitors the testbed's nodes, and the {@code kea-ha} feeders with these HTTP addresses. */
-  public static WarningMonitor start(KeaTestbed testbed, String... feeders) throws IOException {
-    List<String> nodes = testbed.nodes().stream().map(KeaTestbedNode::httpAddress).toList();
+  public static WarningMonitor start(Testbed testbed, String... feeders) throws IOException {
+    List<String> nodes = testbed.nodes().stream().map(Node::httpAddress).toList();
     return new WarningMonitor(
         testbed,
         PrometheusProcess.start(
@@ -54,8 +54,7 @@ public final class WarningMonitor implements AutoCloseable {
   /** Waits until no source warning and no alert is active. */
   public void awaitNoActiveWarnings() {
     prometheus.awaitSeries(
-        "timestamp(up{job=\"bindery\"}) > " + Instant.now().getEpochSecond(),
-        KeaTestbed.NODE_COUNT);
+        "timestamp(up{job=\"bindery\"}) > " + Instant.now().getEpochSecond(), Testbed.NODE_COUNT);
     prometheus.awaitSeries("max(bindery_source_warning) == 0", 1);
     prometheus.awaitEvaluation();
     prometheus.awaitNoAlerts();
@@ -69,8 +68,10 @@ public final class WarningMonitor implements AutoCloseable {
         testbed.nodes().stream()
             .map(node -> node.process().log())
             .map(log -> log.substring(log.indexOf("event=serving")));
+    Stream<RestartableProcess> others =
+        Stream.concat(testbed.cluster().feeders().stream(), testbed.processes().stream());
     assertThat(
-            Stream.concat(nodeLogs, testbed.feeders().stream().map(RestartableProcess::log))
+            Stream.concat(nodeLogs, others.map(RestartableProcess::log))
                 .flatMap(log -> warningsIn(log).stream()))
         .isEmpty();
   }

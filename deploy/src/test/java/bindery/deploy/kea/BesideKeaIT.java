@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,10 +11,9 @@ final class BesideKeaIT {
 
   @Test
   void pilotAndFallback_answerListedRelaysOnly(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(
-        BesideKeaRun.class,
+    Testbed.run(
+        directory,
         KeaRunParameters.TIMEOUT_MINUTES,
-        directory.toString(),
-        PILOT_DOC.toRealPath().toString());
+        testbed -> BesideKeaRun.run(testbed, PILOT_DOC));
   }
 }

@@ -4,23 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.judge.GrantLedger;
 import bindery.deploy.judge.WarningMonitor;
+import bindery.deploy.kea.SubscriberNetwork.Port;
 import bindery.deploy.testbed.DocCommands;
 import bindery.deploy.testbed.PilotPage;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.client.Subscriber;
-import bindery.deploy.testbed.client.Subscriber.Ia;
-import bindery.deploy.testbed.client.SubscriberLine;
-import bindery.deploy.testbed.client.SubscriberPopulation;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestbed;
-import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.kea.SubscriberNetwork;
-import bindery.deploy.testbed.kea.SubscriberNetwork.Port;
-import bindery.deploy.testbed.network.HaproxyFiles;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.network.Haproxy;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.SocketRequestor;
@@ -42,8 +37,6 @@ import java.util.concurrent.TimeUnit;
  * Runs the commands of docs/pilot.md beside a real Kea. Then stops the feeder, Kea, and the nodes
  * of a cluster one by one, while many relays query through the packaged HAProxy configuration, and
  * prints the longest wait.
- *
- * <p>Arguments: {@code DIRECTORY DOCUMENT}.
  */
 final class BesideKeaRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -54,41 +47,31 @@ final class BesideKeaRun {
   private static final String PILOT_ROUTER = "2001:db8:ff::7";
   private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
   private static final InetSocketAddress PROXY =
-      new InetSocketAddress(KeaTestbed.KEA_ADDRESS, 6_547);
+      new InetSocketAddress(KeaConfig.LOCAL_ADDRESS, 6_547);
   private static final InetSocketAddress RELEASED_PROXY =
-      new InetSocketAddress(KeaTestbed.KEA_ADDRESS, 7_547);
+      new InetSocketAddress(KeaConfig.LOCAL_ADDRESS, 7_547);
   private static final Path RELEASED_CONFIG =
       Path.of("src/test/resources/released/haproxy-0.4.0.cfg");
   // Like many routers, it does not ask for the relay data.
   private static final byte[] QUERY =
       SocketRequestor.byLink(SimulatedRelayHop.parseAddress(Port.FIBRE.link), false);
 
-  private final KeaTestbed testbed;
-  private final Path keaHome;
+  private final Testbed testbed;
   private int expectedClients = CLIENTS;
 
-  private BesideKeaRun(KeaTestbed testbed, Path keaHome) {
+  private BesideKeaRun(Testbed testbed) {
     this.testbed = testbed;
-    this.keaHome = keaHome;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path home = Path.of(arguments[0], "kea");
+  static void run(Testbed testbed, Path document) throws Exception {
     SubscriberNetwork.createPorts();
-    String config =
-        SubscriberNetwork.keaConfig(false, List.of())
-            .replace(
-                "\"store-extended-info\": true,",
-                DocCommands.jsonBlocks(Path.of(arguments[1])).get(0));
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        KeaProcess.onHost(0, KeaVersion.SID, config, home, Map.of()),
-        testbed -> {
-          BesideKeaRun run = new BesideKeaRun(testbed, home);
-          run.prepareNetworkAndLeases();
-          run.followPilotPage(Path.of(arguments[1]));
-          run.stopNodesBehindHaproxy();
-        });
+    // The page must supply all that Bindery needs.
+    KeaConfig config = SubscriberNetwork.keaConfig(false, List.of()).remove("store-extended-info");
+    testbed.start(config.setAll(DocCommands.jsonBlocks(document).get(0)));
+    BesideKeaRun run = new BesideKeaRun(testbed);
+    run.prepareNetworkAndLeases();
+    run.followPilotPage(document);
+    run.stopNodesBehindHaproxy();
   }
 
   private void prepareNetworkAndLeases() throws IOException {
@@ -103,12 +86,8 @@ final class BesideKeaRun {
   }
 
   private static void grantPrefix(int number) throws IOException {
-    new Subscriber(
-            SubscriberPopulation.duid(0, number),
-            List.of(new Ia(RawDhcpMessage.IA_PD, 1)),
-            new SubscriberLine(Port.FIBRE, number),
-            new GrantLedger())
-        .ask(RawDhcpMessage.REQUEST);
+    new DhcpClient(DhcpClient.numberedDuid(number), List.of(Ia.prefix(1)))
+        .send(RawDhcpMessage.REQUEST, new SubscriberLine(Port.FIBRE, number).hops());
   }
 
   private void assertWhole(SocketRequestor.Answer answer) {
@@ -128,23 +107,20 @@ final class BesideKeaRun {
     PilotPage page =
         PilotPage.read(document, step -> List.of("kea", "repeat").contains(step.target()));
     RestartableProcess shell =
-        testbed.startFeeder(
+        testbed.startProcess(
             "pilot",
             List.of(
+                "env",
+                "HOME=" + work,
                 "bash",
                 "-ec",
                 ("cd " + work + "\n" + page.script())
-                    .replace("/var/lib/kea", keaHome.resolve("var-lib").toString())
-                    .replace("/etc/kea", keaHome.resolve("etc").toString())
+                    .replace("/var/lib/kea", testbed.kea().leaseDirectory().toString())
+                    .replace("/etc/kea", testbed.kea().configDirectory().toString())
                     .replace("/etc/bindery", work.toString())
                     .replace("/var/lib/bindery", work.toString())
                     .replace("--server 2001:db8:ff::1", "--server [::1]:5547")
-                    .replace("dev eth0", "dev lo")),
-            Map.of(
-                "PATH",
-                testbed.program().binDirectory() + ":" + System.getenv("PATH"),
-                "HOME",
-                work.toString()));
+                    .replace("dev eth0", "dev lo")));
     await()
         .atMost(TIMEOUT)
         .failFast(shell::requireAlive)
@@ -168,35 +144,23 @@ final class BesideKeaRun {
   }
 
   private void stopNodesBehindHaproxy() throws Exception {
-    List<KeaTestbedNode> nodes = testbed.nodes();
-    for (KeaTestbedNode node : nodes) {
-      node.editConfig(
-          config ->
-              config.replaceFirst(
-                      "  requestors: .*",
-                      "  requestors: [ { from: \""
-                          + RELAY_PREFIX
-                          + "/64\", always-send: [47] } ]\n  proxies: [ \"127.0.0.1\", \""
-                          + KeaTestbed.KEA_ADDRESS
-                          + "\" ]")
-                  + (node.equals(nodes.get(2)) ? "  reads: bounded\n  max-staleness: 1h\n" : ""));
-    }
-    nodes.get(2).process().kill();
-    nodes.get(2).process().start();
-    List<String> feed =
-        new ArrayList<>(
-            List.of(
-                "feed",
-                "kea-csv",
-                keaHome.resolve("var-lib/kea-leases6.csv").toString(),
-                "--follow",
-                "--source=kea1",
-                "--kea-config=" + keaHome.resolve("etc/kea-dhcp6.conf")));
-    feed.addAll(KeaTestbed.serverOptions());
-    RestartableProcess feeder = testbed.startFeeder("kea-csv", feed);
-    RestartableProcess haproxy =
-        startHaproxy(HaproxyFiles.packagedConfig(testbed.program()), PROXY);
-
+    List<Node> nodes = testbed.nodes();
+    testbed
+        .cluster()
+        .set(
+            "leasequery.requestors",
+            List.of(Map.of("from", RELAY_PREFIX + "/64", "always-send", List.of(47))))
+        .set("leasequery.proxies", List.of(Haproxy.SOURCE, KeaConfig.LOCAL_ADDRESS));
+    nodes.forEach(Node::writeConfig); // these two options need no restart
+    nodes.get(2).kill();
+    nodes.get(2).set("leasequery.reads", "bounded").set("leasequery.max-staleness", "1h").start();
+    RestartableProcess feeder = testbed.startFeeder("kea-csv");
+    Haproxy haproxy =
+        new Haproxy(
+            testbed,
+            Haproxy.packagedConfig(testbed.program()),
+            PROXY.getPort(),
+            RELAY_PREFIX + "/64");
     awaitUp(haproxy, "leasequery", 3);
     queryFromAllRelays("all nodes up");
     stopFeederAndKea(feeder, haproxy);
@@ -207,7 +171,7 @@ final class BesideKeaRun {
     awaitUp(haproxy, "leasequery", 0);
     awaitUp(haproxy, "without-quorum", 1);
     queryFromAllRelays("Kea and two nodes down");
-    assertThat(nodes.get(2).process().log()).contains("event=stale_read");
+    nodes.get(2).process().awaitLog("event=stale_read");
     testbed.kea().start();
     nodes.get(2).process().kill();
     awaitUp(haproxy, "without-quorum", 0);
@@ -215,12 +179,12 @@ final class BesideKeaRun {
   }
 
   /** Checks who answers without a feeder. Afterwards the feeder runs again, and Kea does not. */
-  private void stopFeederAndKea(RestartableProcess feeder, RestartableProcess haproxy)
-      throws Exception {
+  private void stopFeederAndKea(RestartableProcess feeder, Haproxy haproxy) throws Exception {
     await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
-    RestartableProcess released = startHaproxy(RELEASED_CONFIG, RELEASED_PROXY);
+    Haproxy released =
+        new Haproxy(testbed, RELEASED_CONFIG, RELEASED_PROXY.getPort(), RELAY_PREFIX + "/64");
     feeder.kill();
-    testbed.run("settings", "set", "--source-silent-after=1s");
+    testbed.bindery("settings", "set", "--source-silent-after=1s");
 
     // Only Kea knows this client, so the size of an answer shows who sent it.
     grantPrefix(CLIENTS + 1);
@@ -242,34 +206,25 @@ final class BesideKeaRun {
     testbed.kea().process().kill();
     queryFromAllRelays("feeder and Kea down");
     assertWhole(SocketRequestor.sendFrom(relay, RELEASED_PROXY, QUERY));
-    released.kill();
+    released.process().kill();
 
-    testbed.run("settings", "set", "--source-silent-after=15m");
+    testbed.bindery("settings", "set", "--source-silent-after=15m");
     feeder.start();
     expectedClients = CLIENTS + 1;
     awaitUp(haproxy, "leasequery", 3);
   }
 
-  private RestartableProcess startHaproxy(Path template, InetSocketAddress address)
-      throws IOException {
-    String config =
-        HaproxyFiles.adapt(template, address.getPort(), RELAY_PREFIX + "/64", testbed.nodes());
-    String name = "haproxy-" + address.getPort();
-    Path file = Files.writeString(testbed.directory().resolve(name + ".cfg"), config);
-    return testbed.startFeeder(name, List.of("haproxy", "-db", "-f", file.toString()), Map.of());
-  }
-
   // HAProxy starts with every server up, so the first wait needs a whole answer too.
-  private void awaitUp(RestartableProcess haproxy, String backend, int count) {
+  private void awaitUp(Haproxy haproxy, String backend, int count) {
     await()
         .atMost(TIMEOUT)
-        .failFast(haproxy::requireAlive)
+        .failFast(haproxy.process()::requireAlive)
         .ignoreExceptions()
         .untilAsserted(
             () -> {
               assertWhole(SocketRequestor.sendFrom(RELAY_PREFIX + "1", PROXY, QUERY));
               assertThat(List.of("n1", "n2", "n3"))
-                  .filteredOn(node -> HaproxyFiles.isUp(haproxy, backend + "/" + node))
+                  .filteredOn(node -> haproxy.isUp(backend + "/" + node))
                   .hasSize(count);
             });
   }

@@ -1,6 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -11,6 +11,6 @@ final class FailureAlertsIT {
 
   @Test
   void realFailures_raiseThePackagedAlerts(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(FailureAlertsRun.class, MINUTES_MAX, directory.toString());
+    Testbed.run(directory, MINUTES_MAX, FailureAlertsRun::run);
   }
 }

@@ -3,15 +3,15 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.monitoring.PrometheusProcess;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.NodeLeaseQueries;
 import bindery.deploy.testbed.router.ParsedClientData;
-import com.fasterxml.jackson.databind.JsonNode;
+import bindery.deploy.testbed.router.Router;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,9 +23,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Runs {@link FailureAlertsIT} in its own namespaces: {@code FailureAlertsRun DIR}. It starts Kea,
- * its feeder, three nodes, a relay's route service and Prometheus. It first tests reloads, which
- * need the same programs.
+ * Plays the scenario of {@link FailureAlertsIT}. It starts Kea, its feeder, three nodes, a relay's
+ * route service and Prometheus. It first tests reloads, which need the same programs.
  */
 final class FailureAlertsRun {
   private static final String FEEDER_HTTP = "127.0.0.1:5475";
@@ -34,13 +33,13 @@ final class FailureAlertsRun {
   private static final int ATTEMPTS_MAX = 5;
   private static final String LINK = "2001:db8:a::1";
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final PrometheusProcess prometheus;
   private final RestartableProcess feeder;
   private final RestartableProcess routes;
 
   private FailureAlertsRun(
-      KeaTestbed testbed,
+      Testbed testbed,
       PrometheusProcess prometheus,
       RestartableProcess feeder,
       RestartableProcess routes) {
@@ -50,31 +49,26 @@ final class FailureAlertsRun {
     this.routes = routes;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    String config = KeaTestConfig.build(KeaTestConfig.haBackupLines(false));
-    KeaTestbed.run(directory, config, 0, FailureAlertsRun::run);
-  }
-
-  private static void run(KeaTestbed testbed) throws Exception {
+  static void run(Testbed testbed) throws Exception {
+    testbed.start(LoadNetwork.forHaFeeder(false));
     Path etc = testbed.program().binDirectory().resolveSibling("etc");
     Map<String, List<String>> jobs =
         Map.of(
-            "bindery", testbed.nodes().stream().map(KeaTestbedNode::httpAddress).toList(),
+            "bindery", testbed.nodes().stream().map(Node::httpAddress).toList(),
             "bindery-kea", List.of(FEEDER_HTTP),
             "bindery-routes", List.of(ROUTES_HTTP));
     try (PrometheusProcess prometheus =
         PrometheusProcess.start(testbed.directory(), etc.resolve("prometheus/alerts.yaml"), jobs)) {
       addLease(testbed, 1);
       addLease(testbed, 2);
-      RestartableProcess feeder = KeaHaRun.startConnector(testbed, "--http", FEEDER_HTTP);
+      RestartableProcess feeder = testbed.startFeeder("kea-ha", "--http", FEEDER_HTTP);
+      feeder.awaitLog("event=kea_gap_closed");
       addRelayInterface();
       String server = testbed.nodes().get(0).leasequeryAddress();
       RestartableProcess routes =
-          testbed.startFeeder(
-              "routes",
-              List.of("routes", "--server", server, "--link", LINK, "--http", ROUTES_HTTP));
-      prometheus.awaitSeries("up == 1", KeaTestbed.NODE_COUNT + 2);
+          new Router(testbed, "routes", List.of(server))
+              .start("--link", LINK, "--http", ROUTES_HTTP);
+      prometheus.awaitSeries("up == 1", Testbed.NODE_COUNT + 2);
       prometheus.awaitSeries("bindery_routes_kept == 2", 1);
       prometheus.awaitAlerts();
 
@@ -88,7 +82,7 @@ final class FailureAlertsRun {
     }
   }
 
-  private static void addLease(KeaTestbed testbed, int client) throws IOException {
+  private static void addLease(Testbed testbed, int client) throws IOException {
     String lease =
         """
         { "type": "IA_PD", "ip-address": "3fff:a:%1$d::", "prefix-len": 56, "subnet-id": 1,
@@ -96,15 +90,11 @@ final class FailureAlertsRun {
             "ISC": { "relays": [ { "hop": 0, "link": "%2$s", "peer": "fe80::%1$d" } ] } } }
         """
             .formatted(client, LINK, duid(client));
-    assertSuccess(testbed.kea().command("lease6-add", lease));
+    testbed.kea().execute("lease6-add", lease);
   }
 
   private static String duid(int client) {
     return "0003000102000000000" + client;
-  }
-
-  private static void assertSuccess(JsonNode response) {
-    assertThat(response.get("result").asInt()).as("%s", response).isZero();
   }
 
   private static void addRelayInterface() {
@@ -134,7 +124,7 @@ final class FailureAlertsRun {
       assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
           .contains("reconciliation: complete\n", "changed: 2\n", "removed: 1\n");
     }
-    for (KeaTestbedNode node : testbed.nodes()) {
+    for (Node node : testbed.nodes()) {
       await()
           .atMost(TIMEOUT)
           .ignoreExceptions()
@@ -164,7 +154,7 @@ final class FailureAlertsRun {
 
   private void deleteLease(int client) throws IOException {
     String lease = "{ \"type\": \"IA_PD\", \"ip-address\": \"3fff:a:%d::\" }".formatted(client);
-    assertSuccess(testbed.kea().command("lease6-del", lease));
+    testbed.kea().execute("lease6-del", lease);
   }
 
   /** Reloads the feeder, and returns its new log lines once it has reported the result. */
@@ -207,9 +197,9 @@ final class FailureAlertsRun {
   }
 
   private void killFeeder() {
-    prometheus.awaitSeries("bindery_source_disconnected == 0", KeaTestbed.NODE_COUNT);
+    prometheus.awaitSeries("bindery_source_disconnected == 0", Testbed.NODE_COUNT);
     feeder.kill();
-    prometheus.awaitSeries("bindery_source_disconnected == 1", KeaTestbed.NODE_COUNT);
+    prometheus.awaitSeries("bindery_source_disconnected == 1", Testbed.NODE_COUNT);
     prometheus.awaitAlerts("BinderyFeederDown", "BinderySourceDisconnected");
   }
 

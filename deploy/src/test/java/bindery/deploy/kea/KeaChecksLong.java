@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -10,6 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaChecksLong {
   @Test
   void wrongSetups_areNamedAtEveryNodeUntilRepaired(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(KeaChecksRun.class, KeaRunParameters.TIMEOUT_MINUTES, directory.toString());
+    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaChecksRun::run);
   }
 }

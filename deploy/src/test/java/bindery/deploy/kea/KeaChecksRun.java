@@ -3,17 +3,14 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.judge.GrantLedger;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
-import bindery.deploy.testbed.client.Subscriber;
-import bindery.deploy.testbed.client.SubscriberLine;
-import bindery.deploy.testbed.client.SubscriberPopulation;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestbed;
-import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.kea.SubscriberNetwork;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
@@ -21,8 +18,6 @@ import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,44 +26,34 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/** Runs {@link KeaChecksLong} in its own namespaces: {@code KeaChecksRun DIRECTORY}. */
+/** Plays the scenario of {@link KeaChecksLong}. */
 final class KeaChecksRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String DEFAULT_FILE = "kea-leases6.csv";
-  private static final String RELAY_DATA = "\"store-extended-info\": true,";
   private static final String UNUSED_ADDRESS = "3fff:1:ff::1";
 
-  private final KeaTestbed testbed;
-  private final Path home;
+  private final Testbed testbed;
+  private final KeaServer kea;
   private int clients;
 
-  private KeaChecksRun(KeaTestbed testbed, Path home) {
+  private KeaChecksRun(Testbed testbed, KeaServer kea) {
     this.testbed = testbed;
-    this.home = home;
+    this.kea = kea;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path home = Path.of(arguments[0], "kea");
+  static void run(Testbed testbed) throws Exception {
     SubscriberNetwork.createPorts();
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        KeaProcess.onHost(0, KeaVersion.SID, rightConfig(false, DEFAULT_FILE), home, Map.of()),
-        testbed -> new KeaChecksRun(testbed, home).run());
+    new KeaChecksRun(testbed, testbed.start(rightConfig(false, DEFAULT_FILE))).play();
   }
 
-  private static String rightConfig(boolean hasBackup, String leaseFile) throws IOException {
+  private static KeaConfig rightConfig(boolean hasBackup, String leaseFile) throws IOException {
     return SubscriberNetwork.keaConfig(hasBackup, List.of())
-        .replace(KeaProcess.LEASES.toString(), leaseFile)
-        .replace(RELAY_DATA, RELAY_DATA + " \"cache-max-age\": 0,");
+        .leaseFile(leaseFile, 5)
+        .withoutLeaseCache();
   }
 
-  private void run() throws Exception {
-    RestartableProcess csv =
-        startFeeder(
-            "kea1",
-            "kea-csv",
-            home.resolve("var-lib").resolve(DEFAULT_FILE).toString(),
-            "--follow");
+  private void play() throws Exception {
+    RestartableProcess csv = startFeeder("kea1", "kea-csv", kea.leaseFile().toString(), "--follow");
     grantPrefixes();
     awaitRightSetup();
 
@@ -85,8 +70,8 @@ final class KeaChecksRun {
   private void breakSettings() throws IOException {
     reload(
         SubscriberNetwork.keaConfig(false, List.of())
-            .replace(DEFAULT_FILE, "other.csv")
-            .replace(RELAY_DATA, ""));
+            .leaseFile("/var/lib/kea/other.csv", 5)
+            .remove("store-extended-info"));
     awaitWarnings(
         "other.csv, but the feeder reads",
         "store-extended-info is off in all subnets",
@@ -103,7 +88,7 @@ final class KeaChecksRun {
   private void restartNodes() {
     testbed.nodes().forEach(node -> node.process().kill());
     testbed.nodes().forEach(node -> node.process().start());
-    testbed.nodes().forEach(KeaTestbedNode::awaitReady);
+    testbed.nodes().forEach(Node::awaitReady);
   }
 
   private void switchToHaFeeder() throws IOException {
@@ -116,7 +101,7 @@ final class KeaChecksRun {
     reload(rightConfig(true, "other.csv"));
     grantPrefixes();
     awaitWarnings("bindery source remove-feeder kea1 kea-csv");
-    var unused = testbed.run("source", "remove-feeder", "kea1", "kea-csv");
+    var unused = testbed.bindery("source", "remove-feeder", "kea1", "kea-csv");
     awaitRightSetup();
     assertThat(bindery("relay", "list").err()).contains("stored for 3 of 9 bindings");
     assertThat(ha.log()).contains("event=kea_check_passed check=ha-hook");
@@ -130,6 +115,7 @@ final class KeaChecksRun {
     await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
     grantPrefixes();
     awaitWarnings("sources kea1 and kea2 conflict over 3 leases", "one address space");
+    feeder.kill(); // it would bring the source back after its removal
   }
 
   private void removeSourceOnTerminal() {
@@ -143,52 +129,41 @@ final class KeaChecksRun {
     String command =
         String.join(" ", testbed.program().commandLine("source", "remove", "kea2"))
             + " "
-            + String.join(" ", KeaTestbed.serverOptions());
+            + String.join(" ", testbed.cluster().serverOptions());
     RestartableProcess terminal =
-        testbed.startFeeder(
+        testbed.startProcess(
             "remove-" + answer,
-            List.of("sh", "-c", "echo $0 | script -qec \"$1\" /dev/null", answer, command),
-            Map.of());
+            List.of("sh", "-c", "echo $0 | script -qec \"$1\" /dev/null", answer, command));
     await().atMost(TIMEOUT).until(() -> !terminal.isAlive());
     return terminal.log();
   }
 
   private RestartableProcess startFeeder(String source, String... arguments) {
-    List<String> command = new ArrayList<>(testbed.program().commandLine("feed"));
-    command.addAll(List.of(arguments));
+    List<String> command = new ArrayList<>(List.of(arguments));
     command.addAll(
         List.of(
             "--source=" + source,
-            "--kea-config=" + home.resolve("etc/kea-dhcp6.conf"),
-            "--control-socket=" + home.resolve("run/control")));
-    command.addAll(KeaTestbed.serverOptions());
-    return testbed.startFeeder(
-        source + "-" + arguments[0],
-        command,
-        Map.of(
-            "XDG_STATE_HOME",
-            testbed.stateDirectory().toString(),
-            "KEA_DHCP_DATA_DIR",
-            home.resolve("var-lib").toString()));
+            "--kea-config=" + kea.configFile(),
+            "--control-socket=" + kea.controlSocket()));
+    RestartableProcess feeder = testbed.addFeeder(source + "-" + arguments[0], command);
+    feeder.setEnvironment(Map.of("KEA_DHCP_DATA_DIR", kea.leaseDirectory().toString()));
+    feeder.start();
+    return feeder;
   }
 
-  private void reload(String config) throws IOException {
-    Files.writeString(home.resolve("etc/kea-dhcp6.conf"), config);
+  private void reload(KeaConfig config) throws IOException {
+    kea.saveConfig(config);
     // Kea refuses a reload during a lease file cleanup.
-    await()
-        .atMost(TIMEOUT)
-        .until(() -> testbed.kea().command("config-reload").path("result").asInt() == 0);
+    await().atMost(TIMEOUT).until(() -> kea.command("config-reload").path("result").asInt() == 0);
   }
 
   private void grantPrefixes() throws IOException {
     for (int i = 0; i < 3; i++) {
       clients++;
-      new Subscriber(
-              SubscriberPopulation.duid(0, clients),
-              List.of(new Subscriber.Ia(RawDhcpMessage.IA_PD, 1)),
-              new SubscriberLine(SubscriberNetwork.Port.FIBRE, clients),
-              new GrantLedger())
-          .ask(RawDhcpMessage.REQUEST);
+      new DhcpClient(DhcpClient.numberedDuid(clients), List.of(Ia.prefix(1)))
+          .send(
+              RawDhcpMessage.REQUEST,
+              new SubscriberLine(SubscriberNetwork.Port.FIBRE, clients).hops());
     }
   }
 
@@ -196,7 +171,7 @@ final class KeaChecksRun {
     return testbed
         .program()
         .run(
-            Stream.concat(Stream.of(arguments), KeaTestbed.serverOptions().stream())
+            Stream.concat(Stream.of(arguments), testbed.cluster().serverOptions().stream())
                 .toArray(String[]::new));
   }
 
@@ -208,7 +183,7 @@ final class KeaChecksRun {
     assertThat(bindery("lease", "find", UNUSED_ADDRESS).exitCode()).isEqualTo(4);
   }
 
-  private static void awaitWarnings(String... texts) {
+  private void awaitWarnings(String... texts) {
     long start = System.nanoTime();
     awaitAtEveryNode(warnings -> assertThat(warnings).contains(texts));
     System.out.printf(
@@ -216,12 +191,10 @@ final class KeaChecksRun {
         texts[0], TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
   }
 
-  private static void awaitAtEveryNode(Consumer<String> assertion) {
-    for (int node = 1; node <= KeaTestbed.NODE_COUNT; node++) {
+  private void awaitAtEveryNode(Consumer<String> assertion) {
+    for (Node node : testbed.nodes()) {
       ManagedChannel channel =
-          Grpc.newChannelBuilder(
-                  KeaTestbedNode.apiAddress("127.0.0.1", node), InsecureChannelCredentials.create())
-              .build();
+          Grpc.newChannelBuilder(node.apiAddress(), InsecureChannelCredentials.create()).build();
       try {
         await()
             .atMost(TIMEOUT)

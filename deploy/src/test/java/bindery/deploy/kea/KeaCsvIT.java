@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,7 +12,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaCsvIT {
   @Test
   void tailer_withKillsAndFileCleanups_matchesKea(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(
-        KeaCsvRun.class, KeaRunParameters.TIMEOUT_MINUTES, KeaRunParameters.arguments(directory));
+    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaCsvRun::run);
   }
 }

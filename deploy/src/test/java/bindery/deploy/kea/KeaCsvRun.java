@@ -2,24 +2,22 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.judge.KeaLeaseJudge;
 import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaServer;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 
 /**
  * Tails a real Kea's lease file with {@code bindery feed kea-csv --follow}, through lease file
  * cleanups and while processes are killed.
  *
- * <p>Arguments: {@code DIRECTORY SEED ROUNDS CLIENTS}. Exits with 1 if a node differs from Kea at
- * the end, or after the whole file is fed again, or if anything warns before the first kill.
+ * <p>Fails if a node differs from Kea at the end, or after the whole file is fed again, or if
+ * anything warns before the first kill.
  */
 final class KeaCsvRun {
   private static final int RELAYS = 8;
@@ -29,65 +27,42 @@ final class KeaCsvRun {
 
   private KeaCsvRun() {}
 
-  public static void main(String[] arguments) throws Exception {
-    long seed = Long.parseLong(arguments[1]);
-    int rounds = Integer.parseInt(arguments[2]);
-    int clients = Integer.parseInt(arguments[3]);
-    String config =
-        KeaTestConfig.build(KeaTestConfig.leaseCommandLines() + "\"cache-max-age\": 0,");
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        config,
-        RELAYS,
-        testbed -> {
-          RestartableProcess feeder = startTailer(testbed);
-          try (DhcpLoadGenerator load =
-              DhcpLoadGenerator.start(
-                  RELAYS, clients, MAX_PER_SECOND, seed, DhcpLoadGenerator.noChecks())) {
-            try (WarningMonitor monitor = WarningMonitor.start(testbed)) {
-              load.awaitExchanges(HEALTHY_EXCHANGES);
-              feeder.awaitLog("resynced");
-              monitor.assertNoWarnings();
-            }
-            RandomProcessKiller killer =
-                new RandomProcessKiller(
-                    testbed, load, seed, Victim.LEADER, Victim.KEA, Victim.FEEDER);
-            killer.run(rounds);
-            await()
-                .atMost(Duration.ofMinutes(1))
-                .failFast(load::throwIfFailed)
-                .until(() -> testbed.kea().cleanupCount() >= MIN_CLEANUPS);
-            load.stop();
-            int leases = testbed.awaitNodesMatchKea();
-            testbed.assertQueryCommandMatchesKea();
-            feeder.requireAlive();
-            int exitCode = feeder.stop();
-            testbed.run("feed", "kea-csv", KeaProcess.LEASES.toString(), "--source", "kea1");
-            testbed.awaitNodesMatchKea();
-            System.out.println(
-                "seed=%d leases=%d cleanings=%d follower_ended_with=%d %s"
-                    .formatted(
-                        seed, leases, testbed.kea().cleanupCount(), exitCode, load.summary()));
-          }
-        });
-  }
-
-  /** Starts the lease file tailer, which also imports the links. */
-  static RestartableProcess startTailer(KeaTestbed testbed) {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                "feed",
-                "kea-csv",
-                KeaProcess.LEASES.toString(),
-                "--follow",
-                "--position",
-                testbed.directory().resolve("position").toString(),
-                "--kea-config",
-                KeaProcess.CONFIG.toString(),
-                "--source",
-                "kea1"));
-    command.addAll(KeaTestbed.serverOptions());
-    return testbed.startFeeder("kea-csv", command);
+  static void run(Testbed testbed) throws Exception {
+    KeaServer kea = testbed.start(LoadNetwork.forCsvFeeder());
+    KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
+    RestartableProcess feeder =
+        testbed.startFeeder("kea-csv", "--position=" + testbed.directory().resolve("position"));
+    try (DhcpLoadGenerator load =
+        DhcpLoadGenerator.start(
+            RELAYS,
+            KeaRunParameters.CLIENTS,
+            MAX_PER_SECOND,
+            KeaRunParameters.SEED,
+            DhcpLoadGenerator.noChecks())) {
+      try (WarningMonitor monitor = WarningMonitor.start(testbed)) {
+        load.awaitExchanges(HEALTHY_EXCHANGES);
+        feeder.awaitLog("resynced");
+        monitor.assertNoWarnings();
+      }
+      RandomProcessKiller killer =
+          new RandomProcessKiller(
+              testbed, load, KeaRunParameters.SEED, Victim.LEADER, Victim.KEA, Victim.FEEDER);
+      killer.run(KeaRunParameters.ROUNDS);
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .failFast(load::throwIfFailed)
+          .until(() -> kea.cleanupCount() >= MIN_CLEANUPS);
+      load.stop();
+      int leases = judge.awaitNodesMatchKea();
+      judge.assertQueryCommandMatchesKea();
+      feeder.requireAlive();
+      int exitCode = feeder.stop();
+      testbed.bindery("feed", "kea-csv", kea.leaseFile().toString(), "--source", "kea1");
+      judge.awaitNodesMatchKea();
+      System.out.println(
+          "seed=%d leases=%d cleanings=%d follower_ended_with=%d %s"
+              .formatted(
+                  KeaRunParameters.SEED, leases, kea.cleanupCount(), exitCode, load.summary()));
+    }
   }
 }

@@ -2,23 +2,24 @@ package bindery.deploy.kea;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.judge.KeaLeaseJudge;
 import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.testbed.DocCommands;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaVersion;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Runs the Kea configuration of docs/kea.md and its commands for {@code bindery dev}, exactly as
  * written, against a real Kea.
  *
- * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a node then differs from Kea, or if
- * anything warns.
+ * <p>Fails if a node then differs from Kea, or if anything warns.
  */
 final class KeaDocRun {
   private static final String FEEDER_HTTP = "127.0.0.1:5475";
@@ -30,53 +31,38 @@ final class KeaDocRun {
 
   private KeaDocRun() {}
 
-  public static void main(String[] arguments) throws Exception {
-
-    String config = KeaTestConfig.build(DocCommands.jsonBlocks(Path.of(arguments[1])).get(1));
+  static void run(Testbed testbed, Path document) throws Exception {
     List<String> commands =
-        DocCommands.read(Path.of(arguments[1])).stream()
+        DocCommands.read(document).stream()
             .filter(step -> step.target().equals("dev"))
             .map(DocCommands.Step::commands)
             .toList();
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        config,
-        RELAYS,
-        testbed -> {
-          RestartableProcess feeder =
-              testbed.startFeeder(
-                  "page", List.of("bash", "-c", commands.get(0)), environment(testbed));
-          try (WarningMonitor monitor = WarningMonitor.start(testbed, FEEDER_HTTP);
-              DhcpLoadGenerator load =
-                  DhcpLoadGenerator.start(
-                      RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
-            load.awaitExchanges(EXCHANGES);
-            load.stop();
-            // A query before the first resync would be refused, which raises an alert.
-            feeder.awaitLog("event=kea_reconciled");
-            int leases = testbed.awaitNodesMatchKea();
-            feeder.requireAlive();
-            RestartableProcess query =
-                testbed.startFeeder(
-                    "query", List.of("bash", "-c", commands.get(1)), environment(testbed));
-            await().atMost(QUERY_TIMEOUT).until(() -> !query.isAlive());
-            if (query.stop() != 0 || !query.log().contains("2001:db8:a:1:")) {
-              throw new AssertionError("the query of the page does not answer: " + query.log());
-            }
-            monitor.assertNoWarnings();
-            System.out.println("leases=" + leases + " " + load.summary());
-          }
-        });
+    // The page must supply all that Bindery needs.
+    KeaConfig config = LoadNetwork.keaConfig(KeaVersion.INSTALLED, 0).remove("store-extended-info");
+    testbed.start(config.setAll(DocCommands.jsonBlocks(document).get(1)));
+    KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
+    RestartableProcess feeder = testbed.startProcess("page", shell(commands.get(0)));
+    try (WarningMonitor monitor = WarningMonitor.start(testbed, FEEDER_HTTP);
+        DhcpLoadGenerator load =
+            DhcpLoadGenerator.start(
+                RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
+      load.awaitExchanges(EXCHANGES);
+      load.stop();
+      // A query before the first resync would be refused, which raises an alert.
+      feeder.awaitLog("event=kea_reconciled");
+      int leases = judge.awaitNodesMatchKea();
+      feeder.requireAlive();
+      RestartableProcess query = testbed.startProcess("query", shell(commands.get(1)));
+      await().atMost(QUERY_TIMEOUT).until(() -> !query.isAlive());
+      if (query.stop() != 0 || !query.log().contains("2001:db8:a:1:")) {
+        throw new AssertionError("the query of the page does not answer: " + query.log());
+      }
+      monitor.assertNoWarnings();
+      System.out.println("leases=" + leases + " " + load.summary());
+    }
   }
 
-  // The commands find bindery on the PATH, as they do for an operator.
-  private static Map<String, String> environment(KeaTestbed testbed) {
-    return Map.of(
-        "PATH",
-        testbed.program().binDirectory() + ":" + System.getenv("PATH"),
-        "BINDERY_HTTP",
-        FEEDER_HTTP,
-        "XDG_STATE_HOME",
-        testbed.stateDirectory().toString());
+  private static List<String> shell(String commands) {
+    return List.of("env", "BINDERY_HTTP=" + FEEDER_HTTP, "bash", "-c", commands);
   }
 }

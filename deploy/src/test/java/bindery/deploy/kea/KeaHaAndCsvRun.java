@@ -1,18 +1,18 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.judge.KeaLeaseJudge;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
-import java.nio.file.Path;
 
 /**
  * Feeds one Kea's leases through both the HA connector and the lease file tailer, as one source,
  * while processes are killed.
  *
- * <p>Arguments: {@code DIRECTORY SEED ROUNDS CLIENTS}. Kea answers its clients without waiting for
- * the backup. Exits with 1 if one feeder fences the other, or if a node finally differs from Kea.
+ * <p>Kea answers its clients without waiting for the backup. Fails if one feeder fences the other,
+ * or if a node finally differs from Kea.
  */
 final class KeaHaAndCsvRun {
   private static final int RELAYS = 8;
@@ -20,31 +20,30 @@ final class KeaHaAndCsvRun {
 
   private KeaHaAndCsvRun() {}
 
-  public static void main(String[] arguments) throws Exception {
-    long seed = Long.parseLong(arguments[1]);
-    int rounds = Integer.parseInt(arguments[2]);
-    int clients = Integer.parseInt(arguments[3]);
-    String config = KeaTestConfig.build(KeaTestConfig.haBackupLines(false));
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        config,
-        RELAYS,
-        testbed -> {
-          RestartableProcess tailer = KeaCsvRun.startTailer(testbed);
-          RestartableProcess connector = KeaHaRun.startConnector(testbed);
-          try (DhcpLoadGenerator load =
-              DhcpLoadGenerator.start(
-                  RELAYS, clients, MAX_PER_SECOND, seed, DhcpLoadGenerator.noChecks())) {
-            RandomProcessKiller killer =
-                new RandomProcessKiller(
-                    testbed, load, seed, Victim.FOLLOWER, Victim.KEA, Victim.FEEDER);
-            killer.run(rounds);
-            load.stop();
-            int leases = testbed.awaitNodesMatchKea();
-            tailer.requireAlive();
-            connector.requireAlive();
-            System.out.println("seed=" + seed + " leases=" + leases + " " + load.summary());
-          }
-        });
+  static void run(Testbed testbed) throws Exception {
+    testbed.start(LoadNetwork.forHaFeeder(false));
+    KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
+    RestartableProcess tailer =
+        testbed.startFeeder("kea-csv", "--position=" + testbed.directory().resolve("position"));
+    RestartableProcess connector = testbed.startFeeder("kea-ha");
+    connector.awaitLog("event=kea_gap_closed");
+    try (DhcpLoadGenerator load =
+        DhcpLoadGenerator.start(
+            RELAYS,
+            KeaRunParameters.CLIENTS,
+            MAX_PER_SECOND,
+            KeaRunParameters.SEED,
+            DhcpLoadGenerator.noChecks())) {
+      RandomProcessKiller killer =
+          new RandomProcessKiller(
+              testbed, load, KeaRunParameters.SEED, Victim.FOLLOWER, Victim.KEA, Victim.FEEDER);
+      killer.run(KeaRunParameters.ROUNDS);
+      load.stop();
+      int leases = judge.awaitNodesMatchKea();
+      tailer.requireAlive();
+      connector.requireAlive();
+      System.out.println(
+          "seed=" + KeaRunParameters.SEED + " leases=" + leases + " " + load.summary());
+    }
   }
 }

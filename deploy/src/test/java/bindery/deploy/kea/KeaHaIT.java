@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,16 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaHaIT {
   @Test
   void haBackup_withKills_matchesKea(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(
-        KeaHaRun.class, KeaRunParameters.TIMEOUT_MINUTES, KeaRunParameters.arguments(directory));
+    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaHaRun::run);
   }
 
   @Test
   void haBackupAndTailer_together_matchKeaAndDoNotFenceEachOther(@TempDir Path directory)
       throws Exception {
-    NamespaceRunner.run(
-        KeaHaAndCsvRun.class,
-        KeaRunParameters.TIMEOUT_MINUTES,
-        KeaRunParameters.arguments(directory));
+    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaHaAndCsvRun::run);
   }
 }

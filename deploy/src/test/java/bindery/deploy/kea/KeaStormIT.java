@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -10,7 +9,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaStormIT {
   @Test
   void updates_waitForNoCommitAndSurviveACrash(@TempDir Path directory) throws Exception {
-    NamespaceRunner.run(
-        KeaStormRun.class, KeaRunParameters.TIMEOUT_MINUTES, KeaRunParameters.arguments(directory));
+    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaStormRun::run);
   }
 }

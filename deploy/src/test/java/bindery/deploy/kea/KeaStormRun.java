@@ -3,22 +3,21 @@ package bindery.deploy.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.judge.KeaLeaseJudge;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a real Kea's updates never wait for the cluster, and that a crash of the feeder loses
- * only what its next start repairs: {@code KeaStormRun DIRECTORY SEED ROUNDS CLIENTS}.
+ * only what its next start repairs.
  */
 final class KeaStormRun {
   private static final int RELAYS = 4;
@@ -28,43 +27,41 @@ final class KeaStormRun {
   private static final String UPDATES = "bindery_kea_requests_total{command=\"lease6-bulk-apply\"}";
   private static final String COMMITTED = "bindery_kea_leases_total{outcome=\"committed\"}";
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final RestartableProcess feeder;
 
-  private KeaStormRun(KeaTestbed testbed) {
+  private KeaStormRun(Testbed testbed) {
     this.testbed = testbed;
-    feeder = KeaHaRun.startConnector(testbed);
+    feeder = testbed.startFeeder("kea-ha");
+    feeder.awaitLog("event=kea_gap_closed");
   }
 
-  public static void main(String[] arguments) throws Exception {
-    long seed = Long.parseLong(arguments[1]);
-    int clients = Integer.parseInt(arguments[3]);
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        KeaTestConfig.build(KeaTestConfig.haBackupLines(false)),
-        RELAYS,
-        testbed -> {
-          KeaStormRun run = new KeaStormRun(testbed);
-          try (DhcpLoadGenerator load =
-              DhcpLoadGenerator.start(
-                  RELAYS, clients, MAX_PER_SECOND, seed, DhcpLoadGenerator.noChecks())) {
-            run.checkLagIsReported(load);
-            run.checkElectionLosesNoUpdate(load);
-            run.checkFrozenClusterDelaysNoUpdate(load);
-          }
-          run.checkCrashIsRepaired();
-        });
+  static void run(Testbed testbed) throws Exception {
+    testbed.start(LoadNetwork.forHaFeeder(false));
+    KeaStormRun run = new KeaStormRun(testbed);
+    try (DhcpLoadGenerator load =
+        DhcpLoadGenerator.start(
+            RELAYS,
+            KeaRunParameters.CLIENTS,
+            MAX_PER_SECOND,
+            KeaRunParameters.SEED,
+            DhcpLoadGenerator.noChecks())) {
+      run.checkLagIsReported(load);
+      run.checkElectionLosesNoUpdate(load);
+      run.checkFrozenClusterDelaysNoUpdate(load);
+    }
+    run.checkCrashIsRepaired();
   }
 
   private void checkLagIsReported(DhcpLoadGenerator load) {
     load.awaitExchanges(EXCHANGES);
     await()
         .atMost(TIMEOUT)
-        .until(() -> testbed.run("source", "list").err().contains("source kea1: lag "));
+        .until(() -> testbed.bindery("source", "list").err().contains("source kea1: lag "));
   }
 
   private void checkElectionLosesNoUpdate(DhcpLoadGenerator load) throws Exception {
-    KeaTestbedNode leader = await().atMost(TIMEOUT).until(this::findLeader, node -> node != null);
+    Node leader = testbed.cluster().leader();
     leader.process().kill();
     load.awaitExchanges(EXCHANGES);
     double committed = metric(COMMITTED);
@@ -72,15 +69,6 @@ final class KeaStormRun {
     assertThat(metric("bindery_kea_leases_total{outcome=\"not_taken\"}")).isZero();
     assertThat(metric("bindery_kea_leases_total{outcome=\"late\"}")).isZero();
     leader.process().start();
-  }
-
-  private @Nullable KeaTestbedNode findLeader() throws IOException, InterruptedException {
-    for (KeaTestbedNode node : testbed.nodes()) {
-      if (node.isLeader()) {
-        return node;
-      }
-    }
-    return null;
   }
 
   private void checkFrozenClusterDelaysNoUpdate(DhcpLoadGenerator load) throws Exception {
@@ -96,7 +84,7 @@ final class KeaStormRun {
     feeder.kill();
     testbed.nodes().forEach(node -> node.process().signal("CONT"));
     feeder.start();
-    System.out.println("leases=" + testbed.awaitNodesMatchKea());
+    System.out.println("leases=" + new KeaLeaseJudge(testbed).awaitNodesMatchKea());
   }
 
   private static double metric(String name) throws IOException {

@@ -1,7 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.kea.KeaRunParameters;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,10 +12,7 @@ final class KeaVariablesIT {
   @Test
   void answersAndHistory_afterAMoveByRequest_showTheNewLine(@TempDir Path directory)
       throws Exception {
-    NamespaceRunner.run(
-        KeaVariablesRun.class,
-        KeaRunParameters.TIMEOUT_MINUTES,
-        directory.toString(),
-        DOC.toRealPath().toString());
+    Testbed.run(
+        directory, KeaRunParameters.TIMEOUT_MINUTES, testbed -> KeaVariablesRun.run(testbed, DOC));
   }
 }

@@ -6,26 +6,21 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.LookupClient;
 import bindery.apiclient.ServerList;
 import bindery.deploy.testbed.DocCommands;
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.client.Subscriber;
-import bindery.deploy.testbed.client.SubscriberPopulation;
-import bindery.deploy.testbed.cluster.FedNode;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaServer;
+import bindery.deploy.testbed.kea.KeaSubnet;
 import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.kea.SubscriberNetwork;
-import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.model.HostPort;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -37,30 +32,11 @@ import java.util.TreeMap;
 /**
  * Moves clients between every two kinds of access by Request, with the binding variables of
  * docs/kea.md. Both feeders must then supply exactly the relay data that the relays sent.
- *
- * <p>Arguments: {@code DIRECTORY DOCUMENT}.
  */
 final class KeaVariablesRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final HexFormat HEX = HexFormat.of();
-  private static final int CSV_PORT = 15_470;
-  private static final int HA_PORT = 15_480;
   private static final int CLIENTS = Access.values().length * Access.values().length;
-  private static final String CONFIG =
-      """
-      { "Dhcp6": {
-        "interfaces-config": { "interfaces": [ "lo/%s" ] },
-        "server-id": { "type": "EN", "enterprise-id": 32473, "identifier": "0A0B0C", "persist": false },
-        "control-socket": { "socket-type": "unix", "socket-name": "control" },
-        "lease-database": { "type": "memfile" },
-        "store-extended-info": true,
-        "cache-max-age": 0,
-        "hooks-libraries": [ %s %s ],
-        "subnet6": [ { "id": 1, "subnet": "2001:db8:1::/64",
-          "pd-pools": [ { "prefix": "3fff:1::", "prefix-len": 40, "delegated-len": 56 } ] } ],
-        "loggers": [ { "name": "kea-dhcp6", "severity": "WARN", "output-options": [ { "output": "stdout" } ] } ]
-      } }
-      """;
 
   private enum Access {
     ONE_RELAY,
@@ -75,52 +51,29 @@ final class KeaVariablesRun {
     this.nodes = nodes;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    Path home = directory.resolve("kea");
-    Path file = home.resolve("etc/kea-dhcp6.conf");
-    String config = "--kea-config=" + file;
-    String socket = "--control-socket=" + home.resolve("run/control");
-    String leases = home.resolve("var-lib/kea-leases6.csv").toString();
+  static void run(Testbed testbed, Path document) throws Exception {
     String hook =
-        DocCommands.jsonBlocks(Path.of(arguments[1])).stream()
+        DocCommands.jsonBlocks(document).stream()
             .filter(block -> block.contains("binding-variables"))
             .findFirst()
             .orElseThrow();
-    for (String address : List.of(KeaTestbed.KEA_ADDRESS, DhcpLoadGenerator.relayAddress(0))) {
-      SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
-    }
-    PackagedProgram program = PackagedProgram.unpack(directory);
-    try (KeaProcess kea = KeaProcess.onHost(0, KeaVersion.SID, config(hook), home, Map.of())) {
-      kea.start();
-      try (FedNode csv =
-              new FedNode(
-                  program,
-                  directory,
-                  CSV_PORT,
-                  List.of("kea-csv", leases, "--follow", socket, config));
-          FedNode ha =
-              new FedNode(
-                  program,
-                  directory,
-                  HA_PORT,
-                  List.of("kea-ha", "--kea=http://127.0.0.1:8005/", socket, config))) {
-        await().atMost(TIMEOUT).until(() -> csv.resyncs() > 0 && ha.resyncs() > 0);
-        KeaVariablesRun run = new KeaVariablesRun(List.of(csv, ha));
-        run.moveByRequest();
-
-        Files.writeString(file, config("{ \"library\": \"libdhcp_lease_cmds.so\" }"));
-        SubscriberPopulation.require(kea.command("config-reload"));
-        run.moveByRenewal();
-      }
-    }
+    KeaServer kea = testbed.addKea(config(hook));
+    kea.start();
+    FedNode csv = new FedNode(testbed, "kea-csv");
+    FedNode ha = new FedNode(testbed, "kea-ha");
+    await().atMost(TIMEOUT).until(() -> csv.resyncs() > 0 && ha.resyncs() > 0);
+    KeaVariablesRun run = new KeaVariablesRun(List.of(csv, ha));
+    run.moveByRequest();
+    kea.reload(config("{ \"library\": \"libdhcp_lease_cmds.so\" }"));
+    run.moveByRenewal();
   }
 
-  private static String config(String leaseCommandsHook) throws IOException {
-    return CONFIG.formatted(
-        KeaTestbed.KEA_ADDRESS,
-        leaseCommandsHook,
-        SubscriberNetwork.HA_HOOK.formatted(KeaVersion.SID.hooksDirectory()));
+  private static KeaConfig config(String leaseCommandsHook) throws IOException {
+    return new KeaConfig(KeaVersion.SID)
+        .withoutLeaseCache()
+        .setAll("\"hooks-libraries\": [" + leaseCommandsHook + "]")
+        .haHookToFeeder()
+        .subnets(new KeaSubnet(1, "2001:db8:1::/64").prefixes("3fff:1::/40", 56));
   }
 
   private void moveByRequest() throws Exception {
@@ -129,7 +82,7 @@ final class KeaVariablesRun {
       send(RawDhcpMessage.REQUEST, client, kinds[client / kinds.length], 1);
     }
     await().atMost(TIMEOUT).untilAsserted(this::assertAnswers);
-    KeaTruthRun.awaitNextSecond();
+    KeaServer.awaitNextSecond();
     for (int client = 0; client < CLIENTS; client++) {
       send(RawDhcpMessage.REQUEST, client, kinds[client % kinds.length], 2);
     }
@@ -165,11 +118,9 @@ final class KeaVariablesRun {
   }
 
   private void send(int type, int client, Access access, int line) throws IOException {
-    String duid = SubscriberPopulation.duid(0, client);
+    String duid = DhcpClient.numberedDuid(client);
     List<SimulatedRelayHop> hops = hops(client, access, line);
-    var unused =
-        Subscriber.relayed(
-            Subscriber.header(type, duid).addOption(RawDhcpMessage.IA_PD, new byte[12]), hops);
+    new DhcpClient(duid, List.of(Ia.prefix(0))).send(type, hops);
     // Relay data lacks the innermost Relay Message option (RFC 5007 4.1.2.4).
     byte[] message = RawDhcpMessage.relayForward(0, hops.get(0), new byte[0]);
     message = Arrays.copyOf(message, message.length - 4);
@@ -203,9 +154,8 @@ final class KeaVariablesRun {
   private void assertAnswers() throws IOException {
     byte[] query = SocketRequestor.byLink(SimulatedRelayHop.parseAddress("2001:db8:1::1"), true);
     int millis = (int) TIMEOUT.toMillis();
-    for (int basePort : List.of(CSV_PORT, HA_PORT)) {
-      InetSocketAddress node =
-          new InetSocketAddress(InetAddress.getLoopbackAddress(), basePort + 1);
+    for (FedNode fed : nodes) {
+      InetSocketAddress node = fed.leasequerySocketAddress();
       assertThat(SocketRequestor.send(node, query, millis, millis).clientData())
           .as("the answer of %s", node)
           .map(data -> Map.entry(data.client(), data.relayData()))

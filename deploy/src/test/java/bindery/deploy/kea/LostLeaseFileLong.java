@@ -1,7 +1,7 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,13 +29,9 @@ final class LostLeaseFileLong {
   }
 
   private void run(KeaVersion version, String feeder) throws Exception {
-    NamespaceRunner.run(
-        LostLeaseFileRun.class,
+    Testbed.run(
+        directory,
         TIMEOUT_MINUTES,
-        directory.toString(),
-        Path.of("..", "docs", "operate.md").toRealPath().toString(),
-        version.toString(),
-        feeder,
-        String.valueOf(LEASES));
+        testbed -> LostLeaseFileRun.run(testbed, version, feeder, LEASES));
   }
 }

@@ -6,138 +6,96 @@ import static org.awaitility.Awaitility.await;
 import bindery.deploy.judge.BackupCheck;
 import bindery.deploy.testbed.DocCommands;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.DhcpTransport;
 import bindery.deploy.testbed.client.RawDhcpMessage;
-import bindery.deploy.testbed.client.SimulatedDhcpClient;
-import bindery.deploy.testbed.client.SimulatedDhcpClient.Lease;
-import bindery.deploy.testbed.cluster.FedNode;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.client.RawDhcpOption;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.kea.SubscriberNetwork;
-import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.load.LoadClient;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.SystemCommands;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * Deletes a real Kea's lease file, renumbers its subnets, and gives it its leases back with the
  * commands of docs/operate.md: first from the cluster, and then from a snapshot. Kea must then list
  * the same leases as before, and serve old and new clients correctly.
- *
- * <p>Arguments: {@code DIRECTORY DOCUMENT SUITE FEEDER LEASES}.
  */
 final class LostLeaseFileRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
-  private static final int DHCP_PORT = 547;
-  private static final InetSocketAddress SERVER =
-      new InetSocketAddress(KeaTestbed.KEA_ADDRESS, DHCP_PORT);
-  private static final int RETRANSMIT_MILLIS = 1_000;
+  private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(1);
   private static final int SAMPLES = 200;
   private static final int CLIENTS_AT_ONCE = 32;
-  private static final int REPLY_OCTETS_MAX = 4_096;
   private static final String NEW_ID_PREFIX = "7";
 
   private final Path directory;
   private final List<DocCommands.Step> runbook;
   private final PackagedProgram program;
-  private final KeaProcess kea;
-  private final DatagramSocket relay;
-  private final Path config;
-  private final Path leaseDirectory;
-  private final List<SimulatedDhcpClient> clients = new ArrayList<>();
+  private final KeaServer kea;
+  private final DhcpTransport relay;
+  private final Testbed testbed;
+  private final List<LoadClient> clients = new ArrayList<>();
   private final Set<String> granted = new HashSet<>();
-  private int transaction;
 
-  private LostLeaseFileRun(Path directory, Path document, KeaProcess kea, DatagramSocket relay)
-      throws Exception {
-    this.directory = directory;
-    this.kea = kea;
+  private LostLeaseFileRun(Testbed testbed, DhcpTransport relay) throws IOException {
+    this.testbed = testbed;
     this.relay = relay;
-    runbook = DocCommands.read(document);
-    program = PackagedProgram.unpack(directory);
-    config = directory.resolve("kea/etc/kea-dhcp6.conf");
-    leaseDirectory = directory.resolve("kea/var-lib");
+    directory = testbed.directory();
+    program = testbed.program();
+    kea = testbed.kea();
+    runbook = DocCommands.read(Path.of("..", "docs", "operate.md"));
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    KeaVersion version = KeaVersion.of(arguments[2]);
-    boolean isHa = arguments[3].equals("kea-ha");
-    for (String address : List.of(KeaTestbed.KEA_ADDRESS, DhcpLoadGenerator.relayAddress(0))) {
-      SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
-    }
-    try (KeaProcess kea =
-            KeaProcess.onHost(
-                0, version, config(version, isHa), directory.resolve("kea"), Map.of());
-        var relay =
-            new DatagramSocket(
-                new InetSocketAddress(DhcpLoadGenerator.relayAddress(0), DHCP_PORT))) {
-      relay.setSoTimeout(RETRANSMIT_MILLIS);
-      new LostLeaseFileRun(directory, Path.of(arguments[1]), kea, relay)
-          .run(isHa, Integer.parseInt(arguments[4]));
+  static void run(Testbed testbed, KeaVersion version, String feeder, int leases) throws Exception {
+    testbed.addKea(config(version, feeder.equals("kea-ha"))).start();
+    try (DhcpTransport relay = DhcpTransport.ofRelay(0, List.of(KeaConfig.LOCAL_ADDRESS))) {
+      new LostLeaseFileRun(testbed, relay).play(feeder, leases);
     }
   }
 
-  private static String config(KeaVersion version, boolean isHa) throws IOException {
-    Path hooks = version.hooksDirectory();
-    String lines =
-        """
-        "store-extended-info": true, "cache-max-age": 0,
-        "hooks-libraries": [ { "library": "%s/libdhcp_lease_cmds.so" } %s ],
-        """
-            .formatted(hooks, isHa ? SubscriberNetwork.HA_HOOK.formatted(hooks) : "");
-    return KeaTestConfig.build(lines)
-        .replace("INFO", "WARN")
-        .replace("\"lfc-interval\": 5", "\"lfc-interval\": 3600")
-        .replace("\"valid-lifetime\": 20,", "\"valid-lifetime\": 7200,");
+  private static KeaConfig config(KeaVersion version, boolean isHa) throws IOException {
+    KeaConfig config =
+        LoadNetwork.keaConfig(version, 0)
+            .withoutLeaseCache()
+            .hook("lease_cmds")
+            .remove("loggers")
+            .log("WARN", "kea-dhcp6")
+            .leaseFile(KeaConfig.LEASE_FILE, 3_600)
+            .editSubnets(
+                subnet -> {
+                  if (subnet.get("id").asLong() == LoadNetwork.SHORT_LIFETIME_SUBNET) {
+                    subnet.put("valid-lifetime", 7_200);
+                  }
+                });
+    return isHa ? config.haHookToFeeder() : config;
   }
 
-  private void run(boolean isHa, int leases) throws Exception {
-    kea.start();
+  private void play(String feeder, int leases) throws Exception {
     addLeaseWithHostname(); // before the first resync, because Kea sends no update for a command
-    List<String> feed =
-        new ArrayList<>(
-            isHa
-                ? List.of("kea-ha", "--kea=http://127.0.0.1:8005/")
-                : List.of("kea-csv", leaseDirectory + "/kea-leases6.csv", "--follow"));
-    feed.addAll(
-        List.of(
-            "--kea-config=" + config, "--control-socket=" + directory.resolve("kea/run/control")));
-    try (FedNode node = new FedNode(program, directory, 15_470, feed)) {
-      try {
-        await().atMost(TIMEOUT).until(() -> node.resyncs() > 0);
-        while (granted.size() < leases) {
-          connectNewClients();
-        }
-        restoreFromCluster(node);
-        restoreFromSnapshot(node);
-        BackupCheck.run(program, directory, node.apiAddress());
-      } catch (AssertionError | RuntimeException e) {
-        System.err.println(node.feeder().logTail() + kea.process().logTail());
-        throw e;
-      }
+    FedNode node = new FedNode(testbed, feeder);
+    await().atMost(TIMEOUT).until(() -> node.resyncs() > 0);
+    while (granted.size() < leases) {
+      connectNewClients();
     }
+    restoreFromCluster(node);
+    restoreFromSnapshot(node);
+    BackupCheck.run(program, directory, node.apiAddress());
   }
 
   private void restoreFromCluster(FedNode node) throws IOException {
@@ -147,10 +105,12 @@ final class LostLeaseFileRun {
             lease ->
                 lease.put("subnet-id", Integer.parseInt(NEW_ID_PREFIX + lease.get("subnet-id"))));
     kea.process().stop();
-    SystemCommands.run("find " + leaseDirectory + " -type f -delete");
-    Files.writeString(
-        config, Files.readString(config).replace("\"id\": ", "\"id\": " + NEW_ID_PREFIX));
-    Files.copy(config, directory.resolve("kea-dhcp6.conf"));
+    SystemCommands.run("find " + kea.leaseDirectory() + " -type f -delete");
+    kea.saveConfig(
+        kea.config()
+            .editSubnets(
+                subnet -> subnet.put("id", Integer.parseInt(NEW_ID_PREFIX + subnet.get("id")))));
+    Files.copy(kea.configFile(), directory.resolve("kea-dhcp6.conf"));
     kea.start();
     await("the hold").atMost(TIMEOUT).until(() -> isHeld(node));
 
@@ -170,10 +130,7 @@ final class LostLeaseFileRun {
         shell("bindery snapshot save bindery.snapshot --server " + node.apiAddress()));
     List<String> command =
         shell(step("temporary").commands().replace("bindery node", "exec bindery node"));
-    try (var temporary =
-        new RestartableProcess(
-            "temporary", command, Map.of(), directory.resolve("temporary.log"))) {
-      temporary.start();
+    try (var temporary = testbed.startProcess("temporary", command)) {
       temporary.awaitLog("event=ready");
       exportAndLoad("127.0.0.1");
     }
@@ -190,7 +147,7 @@ final class LostLeaseFileRun {
     System.out.println(output);
     export.assertOutput(output);
     SystemCommands.run(
-        shell(step("kea").commands().replace("/var/lib/kea", leaseDirectory.toString())));
+        shell(step("kea").commands().replace("/var/lib/kea", kea.leaseDirectory().toString())));
     kea.start();
   }
 
@@ -226,8 +183,7 @@ final class LostLeaseFileRun {
         """
         { "ip-address": "2001:db8:a:2::1", "duid": "00:04:01:02", "iaid": 4294967295, "hostname": "a,b&c.example" }
         """;
-    JsonNode response = kea.command("lease6-add", lease);
-    assertThat(response.get("result").asInt()).as(response.toString()).isZero();
+    kea.execute("lease6-add", lease);
     granted.add("the lease with a host name");
   }
 
@@ -236,58 +192,36 @@ final class LostLeaseFileRun {
     connectNewClients();
     // An odd step visits every link.
     for (int i = 0; i < clients.size(); i += (clients.size() / SAMPLES) | 1) {
-      SimulatedDhcpClient client = clients.get(i);
-      List<Lease> held = client.heldLeases();
-      assertThat(exchange(client, client.buildMessage(RawDhcpMessage.RENEW, ++transaction, held)))
+      LoadClient client = clients.get(i);
+      List<DhcpLease> held = client.dhcp().leases();
+      assertThat(exchange(client, client.buildMessage(RawDhcpMessage.RENEW, held)))
           .as("renewal of client %d", i)
           .containsExactlyInAnyOrderElementsOf(held);
     }
   }
 
   private void connectNewClients() throws IOException {
-    Map<Integer, SimulatedDhcpClient> waiting = new TreeMap<>();
-    while (waiting.size() < CLIENTS_AT_ONCE) {
-      SimulatedDhcpClient client = SimulatedDhcpClient.of(clients.size());
-      clients.add(client);
-      waiting.put(++transaction, client);
-      byte[] solicit = client.buildSolicit(transaction);
-      relay.send(new DatagramPacket(solicit, solicit.length, SERVER));
-    }
-    List<byte[]> replies = receiveReplies();
-    for (var entry : waiting.entrySet()) {
-      SimulatedDhcpClient client = entry.getValue();
-      Optional<List<Lease>> replied =
-          replies.stream()
-              .map(reply -> RawDhcpMessage.replyOptions(entry.getKey(), reply))
-              .filter(options -> !options.isEmpty())
-              .findFirst()
-              .map(client::applyReply);
-      List<Lease> leases =
-          replied.isPresent()
-              ? replied.get()
-              : exchange(client, client.buildSolicit(++transaction));
+    List<LoadClient> batch =
+        IntStream.range(clients.size(), clients.size() + CLIENTS_AT_ONCE)
+            .mapToObj(LoadClient::new)
+            .toList();
+    clients.addAll(batch);
+    List<List<RawDhcpOption>> replies =
+        relay.sendOnce(batch.stream().map(LoadClient::buildSolicit).toList(), BATCH_TIMEOUT);
+    for (int i = 0; i < batch.size(); i++) {
+      LoadClient client = batch.get(i);
+      List<DhcpLease> leases =
+          replies.get(i).isEmpty()
+              ? exchange(client, client.buildSolicit())
+              : client.applyReply(replies.get(i));
       assertThat(leases).isNotEmpty();
       leases.forEach(
           lease -> assertThat(granted.add(lease.key())).as("%s was free", lease.key()).isTrue());
     }
   }
 
-  private List<byte[]> receiveReplies() throws IOException {
-    List<byte[]> replies = new ArrayList<>();
-    try {
-      while (replies.size() < CLIENTS_AT_ONCE) {
-        DatagramPacket packet = new DatagramPacket(new byte[REPLY_OCTETS_MAX], REPLY_OCTETS_MAX);
-        relay.receive(packet);
-        replies.add(Arrays.copyOf(packet.getData(), packet.getLength()));
-      }
-    } catch (SocketTimeoutException e) {
-      // The remaining clients solicit again.
-    }
-    return replies;
-  }
-
-  private List<Lease> exchange(SimulatedDhcpClient client, byte[] message) throws IOException {
-    return client.applyReply(DhcpTransport.exchange(relay, SERVER, transaction, message));
+  private List<DhcpLease> exchange(LoadClient client, RawDhcpMessage message) throws IOException {
+    return client.applyReply(relay.exchange(message));
   }
 
   /** Returns the JSON of each of Kea's leases after an edit, by address. */

@@ -1,8 +1,8 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ final class RandomProcessKiller {
   private static final long RECOVERY_EXCHANGES = 200;
   private static final int MAX_DOWNTIME_MILLIS = 1_500;
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final DhcpLoadGenerator load;
   private final Random random;
   private final List<Victim> victims;
@@ -56,7 +56,7 @@ final class RandomProcessKiller {
    *
    * @param victims the processes to kill in each round, once per occurrence
    */
-  RandomProcessKiller(KeaTestbed testbed, DhcpLoadGenerator load, long seed, Victim... victims) {
+  RandomProcessKiller(Testbed testbed, DhcpLoadGenerator load, long seed, Victim... victims) {
     this.testbed = testbed;
     this.load = load;
     this.random = new Random(seed);
@@ -79,7 +79,7 @@ final class RandomProcessKiller {
   private void killAndRestart(Victim victim) throws IOException, InterruptedException {
     switch (victim) {
       case LEADER, FOLLOWER -> {
-        KeaTestbedNode node = findNode(victim == Victim.LEADER);
+        Node node = findNode(victim == Victim.LEADER);
         terminate(node.process());
         nodeDown.add(NODE_DOWN_EXCHANGES, load.awaitExchanges(NODE_DOWN_EXCHANGES));
         node.process().start();
@@ -91,7 +91,8 @@ final class RandomProcessKiller {
         testbed.kea().start();
       }
       case FEEDER -> {
-        RestartableProcess feeder = testbed.feeders().get(random.nextInt(testbed.feeders().size()));
+        RestartableProcess feeder =
+            testbed.cluster().feeders().get(random.nextInt(testbed.cluster().feeders().size()));
         terminate(feeder);
         sleepRandomDowntime();
         feeder.start();
@@ -100,13 +101,13 @@ final class RandomProcessKiller {
     load.awaitExchanges(RECOVERY_EXCHANGES);
   }
 
-  private KeaTestbedNode findNode(boolean isLeader) throws IOException, InterruptedException {
-    for (KeaTestbedNode node : testbed.nodes()) {
+  private Node findNode(boolean isLeader) throws IOException {
+    for (Node node : testbed.nodes()) {
       if (node.isLeader() == isLeader) {
         return node;
       }
     }
-    return testbed.nodes().get(random.nextInt(KeaTestbed.NODE_COUNT)); // leadership just changed
+    return testbed.nodes().get(random.nextInt(Testbed.NODE_COUNT)); // leadership just changed
   }
 
   // Uses SIGKILL three times out of four, and SIGTERM otherwise.

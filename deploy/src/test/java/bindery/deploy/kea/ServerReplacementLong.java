@@ -1,6 +1,6 @@
 package bindery.deploy.kea;
 
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,10 +12,6 @@ final class ServerReplacementLong {
   @Test
   void dhcpdThenKeaThenANewHost_keepRoutesAndHistoryWithoutWarnings(@TempDir Path directory)
       throws Exception {
-    NamespaceRunner.run(
-        ServerReplacementRun.class,
-        TIMEOUT_MINUTES,
-        directory.toString(),
-        Path.of("..", "docs", "servers.md").toRealPath().toString());
+    Testbed.run(directory, TIMEOUT_MINUTES, ServerReplacementRun::run);
   }
 }

@@ -5,11 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestConfig;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaSubnet;
+import bindery.deploy.testbed.load.DhcpLoadGenerator;
+import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
@@ -26,8 +27,7 @@ import java.util.stream.IntStream;
  * Feeds a real dhcpd and its fixed hosts as docs/servers.md says, replaces it with Kea, and then
  * moves Kea. A copy of Kea's files and a feeder without its state stand for the new host.
  *
- * <p>Arguments: {@code DIRECTORY DOCUMENT}. Exits with 1 if a route or a holder is lost, or if
- * anything warns.
+ * <p>Fails if a route or a holder is lost, or if anything warns.
  */
 final class ServerReplacementRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
@@ -44,39 +44,31 @@ final class ServerReplacementRun {
         prefix6 3fff:d:1:: 3fff:d:ff:ff00:: /56;
       }
       """;
-  private static final String KEA_SUBNET =
-      """
-      { "id": 20, "subnet": "2001:db8:d::/64", "pools": [ { "pool": "2001:db8:d::2:0/112" } ],
-        "pd-pools": [ { "prefix": "3fff:e::", "prefix-len": 32, "delegated-len": 56 } ] },
-      """;
 
-  private final KeaTestbed testbed;
+  private final Testbed testbed;
   private final String page;
   private final Path dhcpdLeases;
   private final String servers;
 
-  private ServerReplacementRun(KeaTestbed testbed, String page) {
+  private ServerReplacementRun(Testbed testbed, String page) {
     this.testbed = testbed;
     this.page = page;
-    servers =
-        testbed.nodes().stream().map(KeaTestbedNode::apiAddress).collect(Collectors.joining(","));
+    servers = testbed.nodes().stream().map(Node::apiAddress).collect(Collectors.joining(","));
     dhcpdLeases = testbed.directory().resolve("dhcpd6.leases");
   }
 
-  public static void main(String[] arguments) throws Exception {
-    String page = Files.readString(Path.of(arguments[1]));
-    String config =
-        KeaTestConfig.build(KeaTestConfig.leaseCommandLines() + "\"cache-max-age\": 0,")
-            .replace("\"lfc-interval\": 5", "\"lfc-interval\": 3600")
-            .replaceFirst("\"subnet6\": \\[", "$0" + KEA_SUBNET);
-    KeaTestbed.run(
-        Path.of(arguments[0]),
-        config,
-        RELAYS,
-        testbed -> new ServerReplacementRun(testbed, page).run());
+  static void run(Testbed testbed) throws Exception {
+    testbed.start(
+        LoadNetwork.forCsvFeeder()
+            .leaseFile(KeaConfig.LEASE_FILE, 3_600)
+            .subnets(
+                new KeaSubnet(20, "2001:db8:d::/64")
+                    .addresses("2001:db8:d::2:0/112")
+                    .prefixes("3fff:e::/32", 56)));
+    new ServerReplacementRun(testbed, Files.readString(Path.of("..", "docs", "servers.md"))).play();
   }
 
-  private void run() throws Exception {
+  private void play() throws Exception {
     try (WarningMonitor monitor = WarningMonitor.start(testbed)) {
       RestartableProcess dhcpdFeeder = feedDhcpd();
       List<String> oldRoutes = routes();
@@ -119,23 +111,18 @@ final class ServerReplacementRun {
                 .collect(Collectors.joining(" "))));
     runBlocks("sh");
     RestartableProcess feeder =
-        testbed.startFeeder(
-            "dhcpd",
-            List.of(
-                "feed",
-                "dhcpd",
-                dhcpdLeases.toString(),
-                "--source=dhcp1",
-                "--follow",
-                "--server=" + servers));
+        testbed.addFeeder(
+            "dhcpd", List.of("dhcpd", dhcpdLeases.toString(), "--source=dhcp1", "--follow"));
+    feeder.start();
     feeder.awaitLog("resynced");
     return feeder;
   }
 
   private RestartableProcess feedKea() throws Exception {
-    Files.copy(KeaProcess.CONFIG, testbed.directory().resolve("kea-dhcp6.conf"));
+    Files.copy(testbed.kea().configFile(), testbed.directory().resolve("kea-dhcp6.conf"));
     runBlocks("sh import");
-    RestartableProcess feeder = KeaCsvRun.startTailer(testbed);
+    RestartableProcess feeder =
+        testbed.startFeeder("kea-csv", "--position=" + testbed.directory().resolve("position"));
     feeder.awaitLog("resynced");
     // The first client of dhcpd has come to Kea, and still has its old leases.
     addKeaLease("IA_NA", KEA_ADDRESS_LEASE, 128);
@@ -154,7 +141,7 @@ final class ServerReplacementRun {
         { "type": "%s", "ip-address": "%s", "prefix-len": %d, "subnet-id": 20, "duid": "%s", "iaid": 7 }
         """
             .formatted(type, address, length, duid(1));
-    assertThat(testbed.kea().command("lease6-add", lease).get("result").asInt()).isZero();
+    testbed.kea().execute("lease6-add", lease);
   }
 
   private void moveKea(RestartableProcess feeder) throws IOException {

@@ -1,5 +1,6 @@
 package bindery.deploy.outage;
 
+import bindery.deploy.testbed.network.Haproxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -11,6 +12,9 @@ import java.util.stream.Stream;
  * @param seed also decides which customers vanish
  */
 record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> events) {
+  /** The numbers of the router's customer-facing ports. */
+  static final List<Integer> PORTS = List.of(1, 2);
+
   /** The name of the day that every build runs. Generated days are named by their seeds. */
   static final String FIXED = "fixed";
 
@@ -21,7 +25,7 @@ record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> 
   enum Feature {
     /** The nodes have {@code reads: bounded} and {@code max-staleness: unlimited}. */
     STALE_READS,
-    /** Routers also query through a {@link BadDayProxy}. */
+    /** Routers also query through a {@link Haproxy}. */
     HAPROXY,
     /** The shared network has a subnet without a relay address, which Kea's answers omit. */
     OVERFLOW_SUBNET,

@@ -2,13 +2,15 @@ package bindery.deploy.outage;
 
 import bindery.deploy.judge.BackupCheck;
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
-import bindery.deploy.testbed.kea.KeaTestbed;
+import bindery.deploy.testbed.network.Haproxy;
 import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.BootedRouter;
+import bindery.deploy.testbed.router.Router;
 import bindery.deploy.testbed.router.SocketRequestor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -16,7 +18,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.StringJoiner;
 
 /**
  * Runs the three nodes of a {@link BadDay}. They share one wall clock, because they would outvote a
@@ -29,43 +30,28 @@ final class BadDayCluster {
   private final PackagedProgram program;
   private final Path directory;
   private final SimulatedTime.HostClock clock;
-  private final List<KeaTestbedNode> nodes = new ArrayList<>();
+  private final List<Node> nodes;
+  private final Cluster cluster;
   // A node that exits by itself stays in this list, so that it fails the day.
-  private final List<KeaTestbedNode> started = new ArrayList<>();
+  private final List<Node> started = new ArrayList<>();
 
   /** Prepares the nodes without starting them. */
-  BadDayCluster(PackagedProgram program, Path directory, BadDay day, SimulatedTime time)
-      throws IOException {
-    this.program = program;
-    this.directory = directory;
+  BadDayCluster(Testbed testbed, BadDay day, SimulatedTime time) throws IOException {
+    program = testbed.program();
+    directory = testbed.directory();
     clock = time.newClock(directory.resolve("node-clock"));
-    SystemCommands.run("ip address add " + KeaTestbed.KEA_ADDRESS + "/128 dev lo nodad");
-    for (int number = 1; number <= KeaTestbed.NODE_COUNT; number++) {
-      KeaTestbedNode node =
-          KeaTestbedNode.create(
-              program, directory, number, KeaHostNamespaces.NODES_ADDRESS, clock.environment());
-      if (day.has(BadDay.Feature.STALE_READS)) {
-        node.editConfig(
-            text ->
-                text.replace(
-                    "leasequery:", "leasequery:\n  reads: bounded\n  max-staleness: unlimited"));
-      }
-      if (day.has(BadDay.Feature.HAPROXY)) {
-        node.editConfig(BadDayCluster::allowProxy);
-      }
-      nodes.add(node);
+    cluster = testbed.addStandardCluster().setEnvironment(clock.environment());
+    nodes = cluster.nodes();
+    KeaHostNamespaces.exposeApi(cluster);
+    if (day.has(BadDay.Feature.STALE_READS)) {
+      cluster.set("leasequery.reads", "bounded").set("leasequery.max-staleness", "unlimited");
+    }
+    if (day.has(BadDay.Feature.HAPROXY)) {
+      Haproxy.allowAt(cluster);
     }
   }
 
-  // HAProxy connects to every node over IPv4. Its routers are local, so they have its address.
-  private static String allowProxy(String config) {
-    return config
-        .replace("[" + KeaTestbed.KEA_ADDRESS + "]:", "[::]:")
-        .replace("requestors: [", "requestors: [ \"" + BadDayProxy.SOURCE + "\",")
-        .replace("leasequery:", "leasequery:\n  proxies: [ \"" + BadDayProxy.SOURCE + "\" ]");
-  }
-
-  List<KeaTestbedNode> nodes() {
+  List<Node> nodes() {
     return List.copyOf(nodes);
   }
 
@@ -73,7 +59,7 @@ final class BadDayCluster {
     return clock;
   }
 
-  List<KeaTestbedNode> runningNodes() {
+  List<Node> runningNodes() {
     started.forEach(node -> node.process().requireAlive());
     return List.copyOf(started);
   }
@@ -85,13 +71,13 @@ final class BadDayCluster {
   /** Starts the nodes that are down, and waits until all are ready. */
   void startAll() {
     nodes.forEach(this::start);
-    nodes.forEach(KeaTestbedNode::awaitReady);
+    nodes.forEach(Node::awaitReady);
   }
 
   /** Starts a node that is down, without waiting for it. */
-  void start(KeaTestbedNode node) {
+  void start(Node node) {
     if (!started.contains(node)) {
-      node.process().start();
+      node.start();
       started.add(node);
     }
   }
@@ -101,20 +87,10 @@ final class BadDayCluster {
   }
 
   void killLeader() {
-    BadDayRun.waitFor("a leader")
-        .until(
-            () -> {
-              for (KeaTestbedNode node : runningNodes()) {
-                if (node.isLeader()) {
-                  kill(node);
-                  return true;
-                }
-              }
-              return false;
-            });
+    kill(cluster.leader());
   }
 
-  private void kill(KeaTestbedNode node) {
+  private void kill(Node node) {
     node.process().kill();
     started.remove(node);
   }
@@ -126,8 +102,7 @@ final class BadDayCluster {
   void awaitClusterTime() {
     long target = clock.now() - CLOCK_LAG_SECONDS_MAX;
     byte[] query =
-        SocketRequestor.byLinkWithBaseTime(
-            SimulatedRelayHop.parseAddress(BootedRouter.linkAddress(1)));
+        SocketRequestor.byLinkWithBaseTime(SimulatedRelayHop.parseAddress(Router.linkAddress(1)));
     BadDayRun.waitFor("cluster time " + target)
         .until(
             () ->
@@ -139,7 +114,7 @@ final class BadDayCluster {
 
   /** Waits until the nodes have noticed that no feeder runs, which takes real time. */
   void awaitSourcesDisconnected() {
-    for (KeaTestbedNode node : runningNodes()) {
+    for (Node node : runningNodes()) {
       BadDayRun.waitFor("disconnected sources")
           .pollInterval(Duration.ofSeconds(1))
           .until(() -> !node.hasMetric("bindery_source_disconnected", 0));
@@ -152,18 +127,23 @@ final class BadDayCluster {
 
   /** Checks that a backup of the present state can be verified and restored. */
   void checkBackup() throws IOException, InterruptedException {
-    BackupCheck.run(program, directory, apiAddress(runningNodes().get(0)));
+    BackupCheck.run(program, directory, runningNodes().get(0).apiAddress());
   }
 
   void saveSnapshot() {
-    run("snapshot", "save", directory + "/snapshot", "--server", apiAddress(runningNodes().get(0)));
+    run(
+        "snapshot",
+        "save",
+        directory + "/snapshot",
+        "--server",
+        runningNodes().get(0).apiAddress());
   }
 
   /**
    * Replaces the stopped nodes with m1, m2 and m3 at the same addresses, as docs/operate.md
    * describes.
    */
-  void restoreSnapshot() throws IOException {
+  void restoreSnapshot() {
     run(
         "snapshot",
         "restore",
@@ -172,31 +152,21 @@ final class BadDayCluster {
         directory + "/n1/data-restored",
         "--node",
         "m1");
-    KeaTestbedNode first = nodes.get(0);
-    StringJoiner members = new StringJoiner(", ", "members: { ", " }");
-    for (KeaTestbedNode node : nodes) {
-      members.add("%s: \"%s\"".formatted(restoredName(node), node.raftAddress()));
-      node.editConfig(
-          text ->
-              text.replaceFirst("node: .*", "node: " + restoredName(node))
-                  .replaceFirst("data: .*", "$0-restored")
-                  .replaceFirst("members: .*", members + "\njoin: " + !node.equals(first)));
+    Node first = nodes.get(0);
+    for (int number = 1; number <= nodes.size(); number++) {
+      Node node = cluster.node(number);
+      node.set("node", "m" + number)
+          .set("data", node.dataDirectory() + "-restored")
+          .set("join", number > 1)
+          .setMembers(nodes.subList(0, number));
       start(node);
     }
     first.awaitReady();
-    for (KeaTestbedNode node : nodes.subList(1, nodes.size())) {
-      run("member", "add", restoredName(node), node.raftAddress(), "--server", apiAddress(first));
+    for (Node node : nodes.subList(1, nodes.size())) {
+      run("member", "add", node.name(), node.raftAddress(), "--server", first.apiAddress());
       node.awaitReady();
-      run("member", "promote", restoredName(node), "--server", apiAddress(first));
+      run("member", "promote", node.name(), "--server", first.apiAddress());
     }
-  }
-
-  private String restoredName(KeaTestbedNode node) {
-    return "m" + (nodes.indexOf(node) + 1);
-  }
-
-  private String apiAddress(KeaTestbedNode node) {
-    return KeaTestbedNode.apiAddress(KeaHostNamespaces.NODES_ADDRESS, nodes.indexOf(node) + 1);
   }
 
   private void run(String... arguments) {

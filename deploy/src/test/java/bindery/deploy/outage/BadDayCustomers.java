@@ -4,25 +4,16 @@ import static bindery.deploy.outage.BadDayKeaConfig.CHANGED_PREFIX_LENGTH;
 import static bindery.deploy.outage.BadDayKeaConfig.INITIAL_PREFIX_LENGTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.judge.AnswerJudge;
-import bindery.deploy.testbed.client.DhcpLoadGenerator;
-import bindery.deploy.testbed.client.DhcpTransport;
+import bindery.deploy.testbed.client.Customer;
+import bindery.deploy.testbed.client.DhcpLease;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
-import bindery.deploy.testbed.client.RawDhcpOption;
-import bindery.deploy.testbed.client.SimulatedDhcpClient;
-import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.process.SimulatedTime;
-import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.BootedRouter;
 import bindery.deploy.testbed.router.ParsedClientData;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,26 +26,20 @@ import java.util.TreeMap;
  * a Release. Records Kea's replies, which alone decide who must have a route.
  */
 final class BadDayCustomers {
-  private static final int DHCP_PORT = 547;
-  private static final int RETRANSMIT_MILLIS = 500;
-  private static final int IA_HEADER_OCTETS = 12;
   private static final int VANISH_ONE_IN = 3;
   // Even, so that these customers are on port 1. They are so few that a router's limit on removals
   // does not protect them.
   private static final int OVERFLOW_ONE_IN = 10;
   private static final int LIFETIME_SECONDS = (int) BadDayKeaConfig.LIFETIME.toSeconds();
-  private static final byte[] RELAY_ID = HexFormat.of().parseHex("0003000102005e100001");
 
   private final SimulatedTime time;
   private final Random random;
-  private final DatagramSocket relay;
   private final boolean hasOverflowSubnet;
   private final Map<Integer, Grant> grants = new TreeMap<>();
   private final List<Grant> revoked = new ArrayList<>();
   private final Set<Integer> vanishing = new HashSet<>();
   private int prefixLength = INITIAL_PREFIX_LENGTH;
   private int customerCount;
-  private int transaction;
 
   /**
    * One reply of Kea. Times are seconds since 1970.
@@ -68,7 +53,7 @@ final class BadDayCustomers {
   record Grant(int customer, String prefix, int serial, long end, long serverEnd) {
     /** Returns the next hop and the interface, as {@code ip route} prints them. */
     String route() {
-      return "via " + peerAddress(customer) + " dev port" + port(customer);
+      return new Customer(customer, port(customer)).route();
     }
 
     /** Returns the part of this prefix that another customer may have had at the initial length. */
@@ -83,15 +68,10 @@ final class BadDayCustomers {
     }
   }
 
-  /** Opens the relay's socket, which stays open until this process exits. */
-  BadDayCustomers(SimulatedTime time, BadDay day) throws IOException {
+  BadDayCustomers(SimulatedTime time, BadDay day) {
     this.time = time;
     random = new Random(day.seed());
     hasOverflowSubnet = day.has(BadDay.Feature.OVERFLOW_SUBNET);
-    String address = DhcpLoadGenerator.relayAddress(0);
-    SystemCommands.run("ip address add " + address + "/128 dev lo nodad");
-    relay = new DatagramSocket(new InetSocketAddress(address, DHCP_PORT));
-    relay.setSoTimeout(RETRANSMIT_MILLIS);
   }
 
   /** Returns each customer's last grant, even if it has ended, unless it was revoked. */
@@ -146,50 +126,29 @@ final class BadDayCustomers {
   }
 
   private static int port(int customer) {
-    return BootedRouter.PORTS.get(customer % BootedRouter.PORTS.size());
-  }
-
-  private static String peerAddress(int customer) {
-    return "fe80::1:%x".formatted(customer);
+    return BadDay.PORTS.get(customer % BadDay.PORTS.size());
   }
 
   private Grant request(BadDayKeaHost server, int customer, int serial) throws IOException {
-    byte[] ia = find(exchange(server, buildMessage(customer, serial)), RawDhcpMessage.IA_PD);
-    byte[] body =
-        find(RawDhcpOption.parse(ia, IA_HEADER_OCTETS, ia.length), RawDhcpMessage.IAPREFIX);
-    var lease =
-        new SimulatedDhcpClient.Lease(
-            RawDhcpMessage.IA_PD, new SimulatedDhcpClient.HexBytes(HexFormat.of().formatHex(body)));
+    // Renewals are Rebinds, which either server of a pair accepts.
+    int type = serial == 0 ? RawDhcpMessage.SOLICIT : RawDhcpMessage.REBIND;
+    DhcpLease hint =
+        DhcpLease.prefixHint(
+            Ia.prefix(1),
+            wantedAddress(customer),
+            prefixLength,
+            LIFETIME_SECONDS - serial,
+            LIFETIME_SECONDS);
+    DhcpLease lease = new Customer(customer, port(customer)).request(server.address(), type, hint);
     assertThat(lease.key())
         .as("the granted prefix")
-        .isEqualTo(AnswerJudge.key(wantedAddress(customer) + "/" + prefixLength));
+        .isEqualTo(DhcpLease.keyOf(wantedAddress(customer) + "/" + prefixLength));
     long valid = lease.validSeconds();
-    assertThat(valid - ByteBuffer.wrap(body).getInt())
+    assertThat(valid - lease.preferredSeconds())
         .as("valid minus preferred lifetime")
         .isEqualTo(serial);
     return new Grant(
         customer, lease.key(), serial, time.now() + valid, server.clock().now() + valid);
-  }
-
-  // Renewals are Rebinds, which either server of a pair accepts.
-  private byte[] buildMessage(int customer, int serial) {
-    RawDhcpMessage message =
-        RawDhcpMessage.of(
-                serial == 0 ? RawDhcpMessage.SOLICIT : RawDhcpMessage.REBIND, ++transaction)
-            .addOption(
-                RawDhcpMessage.CLIENTID,
-                HexFormat.of().parseHex("000300010200%08x".formatted(customer)))
-            .addOption(RawDhcpMessage.ELAPSED_TIME, new byte[2])
-            .addOption(RawDhcpMessage.IA_PD, buildIa(customer, serial));
-    if (serial == 0) {
-      message.addOption(RawDhcpMessage.RAPID_COMMIT, new byte[0]);
-    }
-    SimulatedRelayHop hop =
-        new SimulatedRelayHop(
-            SimulatedRelayHop.parseAddress(BootedRouter.linkAddress(port(customer))),
-            SimulatedRelayHop.parseAddress(peerAddress(customer)),
-            SimulatedRelayHop.options("port" + port(customer), "line-" + customer, RELAY_ID));
-    return RawDhcpMessage.relayForward(0, hop, message.octets());
   }
 
   // Each customer asks for another prefix, so that a Kea that has lost its leases grants none
@@ -198,36 +157,5 @@ final class BadDayCustomers {
     int subnet = isInOverflowSubnet(customer) ? BadDayKeaConfig.OVERFLOW_SUBNET : port(customer);
     int place = prefixLength == INITIAL_PREFIX_LENGTH ? customer : customer + OVERFLOW_ONE_IN;
     return "3fff:%d:%x::".formatted(subnet, place);
-  }
-
-  private byte[] buildIa(int customer, int serial) {
-    byte[] prefix = SimulatedRelayHop.parseAddress(wantedAddress(customer));
-    byte[] hint =
-        RawDhcpMessage.option(
-            RawDhcpMessage.IAPREFIX,
-            ByteBuffer.allocate(25)
-                .putInt(LIFETIME_SECONDS - serial)
-                .putInt(LIFETIME_SECONDS)
-                .put((byte) prefixLength)
-                .put(prefix)
-                .array());
-    return ByteBuffer.allocate(IA_HEADER_OCTETS + hint.length)
-        .putInt(1)
-        .putLong(0)
-        .put(hint)
-        .array();
-  }
-
-  private List<RawDhcpOption> exchange(BadDayKeaHost server, byte[] message) throws IOException {
-    InetSocketAddress target = new InetSocketAddress(server.address(), DHCP_PORT);
-    return DhcpTransport.exchange(relay, target, transaction, message);
-  }
-
-  private static byte[] find(List<RawDhcpOption> options, int code) throws IOException {
-    return options.stream()
-        .filter(option -> option.code() == code)
-        .findFirst()
-        .orElseThrow(() -> new IOException("Kea's reply lacks option " + code))
-        .data();
   }
 }

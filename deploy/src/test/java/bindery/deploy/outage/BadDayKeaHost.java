@@ -1,21 +1,15 @@
 package bindery.deploy.outage;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
-import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.HaRelationship;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
-import bindery.deploy.testbed.kea.KeaProcess;
-import bindery.deploy.testbed.kea.KeaTestbed;
-import bindery.deploy.testbed.kea.KeaVersion;
-import bindery.deploy.testbed.process.FakeTimeClock;
+import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.BootedRouter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -28,32 +22,25 @@ import java.util.regex.Pattern;
 final class BadDayKeaHost {
   private static final Pattern RESYNC_ENDED = Pattern.compile("resynced|event=kea_reconciled");
 
-  private final PackagedProgram program;
+  private final Testbed testbed;
   private final BadDay.Setup setup;
   private final int number;
-  private final Path home;
+  private final Path states;
   private final SimulatedTime.HostClock clock;
-  private final KeaProcess kea;
+  private final KeaServer kea;
   private final List<RestartableProcess> feeders = new ArrayList<>();
   private final BadDayKeaConfig config;
   private boolean areFeedersStarted;
 
   /** Prepares the host with this number in {@link KeaHostNamespaces}, without starting anything. */
-  BadDayKeaHost(PackagedProgram program, Path directory, BadDay day, int number, SimulatedTime time)
-      throws IOException {
-    this.program = program;
+  BadDayKeaHost(Testbed testbed, BadDay day, int number, SimulatedTime time) throws IOException {
+    this.testbed = testbed;
     setup = day.setup();
     config = new BadDayKeaConfig(day, number);
     this.number = number;
-    home = directory.resolve("kea" + number);
-    // Kea runs in a chroot, where this directory is /etc/kea.
-    Path etc = Files.createDirectories(home.resolve("etc"), KeaProcess.PRIVATE_PERMISSIONS);
-    Files.copy(FakeTimeClock.library("libfaketimeMT.so.1"), etc.resolve("libfaketime.so"));
-    clock = time.newClock(etc.resolve("clock"));
-    Map<String, String> environment = clock.environment();
-    environment.put("LD_PRELOAD", "/etc/kea/libfaketime.so");
-    environment.put("FAKETIME_TIMESTAMP_FILE", "/etc/kea/clock");
-    kea = KeaProcess.onHost(number, KeaVersion.SID, "", home, environment);
+    states = testbed.stateDirectory().resolve("kea" + number);
+    kea = testbed.addKea(config.build(BadDay.PORTS));
+    clock = kea.useClock(time);
     addFeeder("kea", setup.usesHaHook());
   }
 
@@ -72,7 +59,7 @@ final class BadDayKeaHost {
   /** Starts Kea with all subnets, unless it is running. */
   void startKea() throws IOException {
     if (!isKeaRunning()) {
-      saveConfig(BootedRouter.PORTS);
+      saveConfig(BadDay.PORTS);
       kea.start();
     }
   }
@@ -89,16 +76,13 @@ final class BadDayKeaHost {
   /** Makes a running Kea reclaim its expired leases, unless its clock is wrong. */
   void reclaimLeases() throws IOException {
     if (isKeaRunning() && clock.isRight()) {
-      assertThat(kea.command("leases-reclaim", "{ \"remove\": false }").get("result").asInt())
-          .isZero();
+      kea.execute("leases-reclaim", "{ \"remove\": false }");
     }
   }
 
   /** Saves a configuration with the subnets of these ports. A running Kea does not load it. */
   void saveConfig(List<Integer> ports) throws IOException {
-    Path next = home.resolve("etc/next.conf");
-    Files.writeString(next, config.build(ports));
-    Files.move(next, home.resolve("etc/kea-dhcp6.conf"), StandardCopyOption.ATOMIC_MOVE);
+    kea.saveConfig(config.build(ports));
   }
 
   /** Returns the configuration, whose changes take effect when Kea starts. */
@@ -107,7 +91,7 @@ final class BadDayKeaHost {
   }
 
   void deleteLeaseFile() throws IOException {
-    Files.delete(home.resolve("var-lib/kea-leases6.csv"));
+    Files.delete(kea.leaseFile());
   }
 
   void powerOff() {
@@ -117,35 +101,29 @@ final class BadDayKeaHost {
 
   /** Prepares a {@code kea-ha} or {@code kea-csv} feeder, without starting it. */
   void addFeeder(String source, boolean usesHaHook) throws IOException {
-    Path state = Files.createDirectories(home.resolve("state").resolve(source));
-    String mounts =
-        "mkdir -p /var/lib/kea && mount --bind \"$0/var-lib\" /var/lib/kea && exec \"$@\"";
-    List<String> command =
-        new ArrayList<>(List.of("unshare", "--mount", "sh", "-c", mounts, home.toString()));
-    command.addAll(program.commandLine("feed"));
+    Path state = Files.createDirectories(states.resolve(source));
+    List<String> command = new ArrayList<>();
     if (usesHaHook) {
       command.addAll(List.of("kea-ha", "--state", state.toString(), "--feeder", "kea" + number));
       // The standby is first, because the order must not decide whose clock counts.
       for (int host = setup.serverCount(); host > 0; host--) {
-        command.addAll(List.of("--kea", BadDayKeaConfig.url(host)));
+        command.addAll(List.of("--kea", HaRelationship.url(host)));
       }
     } else {
       command.addAll(List.of("kea-csv", "--follow", "--position", state + "/position"));
     }
     if (setup == BadDay.Setup.KEA_CSV_WITH_CONTROL_SOCKET) {
-      command.addAll(List.of("--control-socket", home + "/run/control"));
+      command.addAll(List.of("--control-socket", kea.controlSocket().toString()));
     }
-    command.addAll(List.of("--source", source, "--kea-config", home + "/etc/kea-dhcp6.conf"));
-    command.addAll(KeaTestbed.serverOptions(KeaHostNamespaces.NODES_ADDRESS));
-    Map<String, String> environment = clock.environment();
-    environment.put("XDG_STATE_HOME", state.toString());
-    String name = "feeder-" + source;
-    feeders.add(
-        new RestartableProcess(
-            name,
-            KeaHostNamespaces.commandOn(number, command),
-            environment,
-            home.resolve(name + ".log")));
+    command.addAll(List.of("--source", source, "--kea-config", kea.configFile().toString()));
+    RestartableProcess feeder = testbed.addFeeder("feeder" + number + "-" + source, command);
+    // The feeder finds the lease file at the path in Kea's configuration.
+    String mounts = "mkdir -p /var/lib/kea && mount --bind \"$0\" /var/lib/kea && exec \"$@\"";
+    feeder.wrap(List.of("unshare", "--mount", "sh", "-c", mounts, kea.leaseDirectory().toString()));
+    kea.moveToHost(feeder);
+    feeder.setEnvironment(clock.environment());
+    feeder.setEnvironment(Map.of("XDG_STATE_HOME", state.toString()));
+    feeders.add(feeder);
   }
 
   /** Permanently stops the feeders, and prepares one for another source. */
@@ -174,7 +152,7 @@ final class BadDayKeaHost {
   }
 
   void deleteFeederState() {
-    SystemCommands.run(List.of("find", home + "/state", "-type", "f", "-delete"));
+    SystemCommands.run(List.of("find", states.toString(), "-type", "f", "-delete"));
   }
 
   /**

@@ -4,12 +4,11 @@ import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
-import bindery.deploy.testbed.process.NamespaceRunner;
 import bindery.deploy.testbed.process.SimulatedTime;
-import bindery.deploy.testbed.router.BootedRouter;
+import bindery.deploy.testbed.router.Router;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,9 +20,8 @@ import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * Plays one {@link BadDay} in private namespaces: {@code BadDayRun DIRECTORY DAY LAUNCHER}. An
- * empty launcher selects this build. Routers boot after the last event, and again after everything
- * is repaired. The day ends with a backup and its restore.
+ * Plays one {@link BadDay}. Routers boot after the last event, and again after everything is
+ * repaired. The day ends with a backup and its restore.
  */
 final class BadDayRun {
   /** Time skips in steps that are too small for the cluster to take them for an outage. */
@@ -52,49 +50,38 @@ final class BadDayRun {
   private final RouteOracle oracle;
   private final RouteJudge judge;
 
-  private BadDayRun(BadDay day, PackagedProgram program, Path directory) throws IOException {
+  private BadDayRun(BadDay day, Testbed testbed) throws IOException {
     KeaHostNamespaces.create(day.setup().serverCount());
-    BootedRouter.createPorts();
+    Router.createPorts(BadDay.PORTS);
+    cluster = new BadDayCluster(testbed, day, time);
     for (int number = 1; number <= day.setup().serverCount(); number++) {
-      hosts.add(new BadDayKeaHost(program, directory, day, number, time));
+      hosts.add(new BadDayKeaHost(testbed, day, number, time));
     }
     primary = hosts.get(0);
-    cluster = new BadDayCluster(program, directory, day, time);
+
     customers = new BadDayCustomers(time, day);
     oracle = new RouteOracle(day, time, customers, cluster, hosts);
-    judge = new RouteJudge(program, directory, cluster, oracle);
+    judge = new RouteJudge(testbed, cluster, oracle);
   }
 
-  /**
-   * Runs a day in a new process, and prints its result. The property {@code days.launcher} selects
-   * another installation.
-   */
+  /** Runs a day in a new process, and prints its result. */
   static void launch(String name, Path directory) throws Exception {
     System.out.println("day " + name + ": " + BadDay.named(name));
     String result =
         "FAILED; logs: %s; replay: deploy/fault days %s"
             .formatted(directory, name.matches("\\d+") ? "1 " + name : name);
     try {
-      NamespaceRunner.run(
-          BadDayRun.class,
+      Testbed.run(
+          directory,
           DAY_TIMEOUT_MINUTES,
-          directory.toString(),
-          name,
-          System.getProperty("days.launcher", ""));
+          testbed -> {
+            BadDay day = BadDay.named(name);
+            new BadDayRun(day, testbed).run(day);
+          });
       result = "passed";
     } finally {
       System.out.println("day " + name + ": " + result);
     }
-  }
-
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    BadDay day = BadDay.named(arguments[1]);
-    PackagedProgram program =
-        arguments[2].isEmpty()
-            ? PackagedProgram.unpack(directory)
-            : PackagedProgram.ofLauncher(Path.of(arguments[2]), directory);
-    new BadDayRun(day, program, directory).run(day);
   }
 
   /** Begins a wait that polls in the calling thread. */
@@ -179,7 +166,7 @@ final class BadDayRun {
         hosts.forEach(BadDayKeaHost::deleteFeederState);
         hosts.forEach(BadDayKeaHost::resync);
       }
-      case UNLOADED_CONFIGURATION -> primary.saveConfig(BootedRouter.PORTS.subList(0, 1));
+      case UNLOADED_CONFIGURATION -> primary.saveConfig(BadDay.PORTS.subList(0, 1));
       case SHARED_NETWORK_SPLIT -> {
         for (BadDayKeaHost host : hosts) {
           host.config().separatePorts();
@@ -222,7 +209,7 @@ final class BadDayRun {
   }
 
   private void restartOneNodeAlone() throws IOException {
-    KeaTestbedNode survivor = cluster.runningNodes().get(0);
+    Node survivor = cluster.runningNodes().get(0);
     waitFor("the stored grants to age").during(COMMIT_INDEX_DELAY).until(cluster::hasQuorum);
     oracle.recordCommitIndexSaved();
     pass(STEP);

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 record RouteExpectation(List<Grant> required, List<Grant> ended) {
   private static final int EXAMPLES_MAX = 2;
 
-  /** Judges the result of {@code BootedRouter#routes}. */
+  /** Judges the result of {@code Router#nextHops}. */
   List<String> routeFaults(Map<String, String> routes) {
     List<String> faults = new ArrayList<>();
     faults.addAll(

@@ -4,15 +4,16 @@ import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.outage.BadDayCustomers.Grant;
-import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
-import bindery.deploy.testbed.router.BootedRouter;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.network.Haproxy;
 import bindery.deploy.testbed.router.ParsedClientData;
+import bindery.deploy.testbed.router.Router;
 import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.model.HostPort;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,42 +32,40 @@ import org.jspecify.annotations.Nullable;
 final class RouteJudge {
   private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
-  private static final Duration SEVERAL_ROUTER_POLLS = BootedRouter.POLL_INTERVAL.multipliedBy(3);
+  private static final Duration SEVERAL_ROUTER_POLLS = Router.POLL_INTERVAL.multipliedBy(3);
 
-  private final PackagedProgram program;
-  private final Path directory;
+  private final Testbed testbed;
   private final BadDayCluster cluster;
   private final RouteOracle oracle;
-  private @Nullable BadDayProxy proxy;
-  private @Nullable BootedRouter runningRouter;
+  private @Nullable Haproxy proxy;
+  private @Nullable Router runningRouter;
   // The prefixes that the running router had to have, and had, when it was last judged.
   private Set<String> installed = Set.of();
   private int nextTable = 101;
 
   /** A node or HAProxy, and the grants that its answers must contain. */
-  private record Server(String name, InetSocketAddress address, Supplier<List<Grant>> required) {}
+  private record Server(String name, String address, Supplier<List<Grant>> required) {}
 
   /** The leases that a server returns for all ports, and the errors that ended its answers. */
   private record Answers(Map<String, ParsedClientData.Lifetimes> leases, List<String> errors) {}
 
-  RouteJudge(PackagedProgram program, Path directory, BadDayCluster cluster, RouteOracle oracle) {
-    this.program = program;
-    this.directory = directory;
+  RouteJudge(Testbed testbed, BadDayCluster cluster, RouteOracle oracle) {
+    this.testbed = testbed;
     this.cluster = cluster;
     this.oracle = oracle;
   }
 
   void startProxy() throws IOException {
-    proxy = new BadDayProxy(program, directory, cluster);
+    proxy = new Haproxy(testbed);
   }
 
   /** Starts the router that runs all day. It polls HAProxy if that runs, and else the nodes. */
   void startRunningRouter() {
-    List<InetSocketAddress> servers =
+    List<String> servers =
         proxy != null
-            ? List.of(BadDayProxy.ADDRESS)
-            : cluster.nodes().stream().map(KeaTestbedNode::leasequerySocketAddress).toList();
-    runningRouter = new BootedRouter(program, directory, "running", servers, nextTable++);
+            ? List.of(proxy.address())
+            : cluster.nodes().stream().map(Node::leasequeryAddress).toList();
+    runningRouter = boot("running", servers);
     judgeRunningRouter();
   }
 
@@ -76,7 +75,7 @@ final class RouteJudge {
    */
   void awaitDelivery() {
     if (oracle.isFed()) {
-      InetSocketAddress node = cluster.runningNodes().get(0).leasequerySocketAddress();
+      String node = cluster.runningNodes().get(0).leasequeryAddress();
       BadDayRun.waitFor("Kea's grants to reach the cluster")
           .until(
               () -> {
@@ -125,8 +124,8 @@ final class RouteJudge {
 
   /** Checks the health endpoints, the answers and the running router while no feeder runs. */
   void judgeWithoutFeeders() throws InterruptedException {
-    for (KeaTestbedNode node : cluster.runningNodes()) {
-      Answers answers = ask(node.leasequerySocketAddress());
+    for (Node node : cluster.runningNodes()) {
+      Answers answers = ask(node.leasequeryAddress());
       if (answers.errors().isEmpty()) {
         assertThat(answers.leases()).as("a successful answer").isNotEmpty();
       }
@@ -157,7 +156,7 @@ final class RouteJudge {
   }
 
   private void judgeRunningRouter(Duration stableFor) {
-    BootedRouter router = runningRouter;
+    Router router = runningRouter;
     if (router == null) {
       return;
     }
@@ -167,7 +166,7 @@ final class RouteJudge {
         .until(
             () ->
                 new RouteExpectation(requiredWhileRunning(), List.of())
-                    .routeFaults(router.routes()),
+                    .routeFaults(router.nextHops()),
             List::isEmpty);
     installed = requiredWhileRunning().stream().map(Grant::prefix).collect(toSet());
   }
@@ -189,37 +188,44 @@ final class RouteJudge {
   private List<Server> servers() {
     List<Server> servers = new ArrayList<>();
     if (oracle.mustAnswer()) {
-      for (KeaTestbedNode node : cluster.runningNodes()) {
-        servers.add(
-            new Server(node.process().name(), node.leasequerySocketAddress(), oracle::required));
+      for (Node node : cluster.runningNodes()) {
+        servers.add(new Server(node.process().name(), node.leasequeryAddress(), oracle::required));
       }
     }
     if (proxy != null && (oracle.mustAnswer() || oracle.mustKeaAnswer())) {
-      servers.add(new Server("haproxy", BadDayProxy.ADDRESS, oracle::requiredThroughProxy));
+      servers.add(new Server("haproxy", proxy.address(), oracle::requiredThroughProxy));
     }
     return servers;
   }
 
+  // Each router starts with a table that no earlier one has used.
+  private Router boot(String label, List<String> servers) {
+    int table = nextTable++;
+    Router router =
+        new Router(testbed, "router-" + table + "-" + label, servers)
+            .inTable(table)
+            .poll(BadDay.PORTS);
+    router.start();
+    return router;
+  }
+
   private void bootRouters(List<Grant> ended) {
-    Map<Server, BootedRouter> routers = new LinkedHashMap<>();
+    Map<Server, Router> routers = new LinkedHashMap<>();
     try {
       for (Server server : servers()) {
         assertThat(server.required().get()).as("live leases to judge").isNotEmpty();
-        routers.put(
-            server,
-            new BootedRouter(
-                program, directory, "of-" + server.name(), List.of(server.address()), nextTable++));
+        routers.put(server, boot("of-" + server.name(), List.of(server.address())));
       }
       BadDayRun.waitFor("right routes")
           .atMost(BOOT_TIMEOUT)
           .pollInterval(POLL_INTERVAL)
           .until(() -> faults(routers, ended), List::isEmpty);
     } finally {
-      routers.values().forEach(BootedRouter::close);
+      routers.values().forEach(router -> router.service().kill());
     }
   }
 
-  private static List<String> faults(Map<Server, BootedRouter> routers, List<Grant> ended) {
+  private static List<String> faults(Map<Server, Router> routers, List<Grant> ended) {
     List<String> faults = new ArrayList<>();
     routers.forEach(
         (server, router) -> {
@@ -228,7 +234,7 @@ final class RouteJudge {
           }
           RouteExpectation expected = new RouteExpectation(server.required().get(), ended);
           Stream.concat(
-                  expected.routeFaults(router.routes()).stream(),
+                  expected.routeFaults(router.nextHops()).stream(),
                   answerFaults(server, ended).stream())
               .forEach(fault -> faults.add(server.name() + ": " + fault));
         });
@@ -245,14 +251,16 @@ final class RouteJudge {
     return faults;
   }
 
-  private static Answers ask(InetSocketAddress server) {
+  private static Answers ask(String server) {
+    HostPort address = HostPort.parse(server);
     Answers answers = new Answers(new HashMap<>(), new ArrayList<>());
-    for (int port : BootedRouter.PORTS) {
-      String link = BootedRouter.linkAddress(port);
+    for (int port : BadDay.PORTS) {
+      String link = Router.linkAddress(port);
       try {
         SocketRequestor.Answer answer =
             BadDayCluster.query(
-                server, SocketRequestor.byLink(SimulatedRelayHop.parseAddress(link), false));
+                new InetSocketAddress(address.host(), address.port()),
+                SocketRequestor.byLink(SimulatedRelayHop.parseAddress(link), false));
         answer.clientData().forEach(client -> answers.leases().putAll(client.leases()));
         if (answer.finalStatus() != 0) {
           answers.errors().add("status " + answer.finalStatus() + " for " + link);

@@ -1,7 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,12 +13,9 @@ final class DhcrelayIT {
   @Test
   void packets_afterAReboot_reachTheirOwnCustomer(@TempDir Path directory) throws Exception {
     int count = Integer.getInteger("layouts.count", 2);
-    PackagedProgram.unpack(directory);
-    NamespaceRunner.run(
-        DhcrelayRun.class,
+    Testbed.run(
+        directory,
         5L + count,
-        directory.toString(),
-        System.getProperty("layouts.seed", "3"),
-        String.valueOf(count));
+        testbed -> DhcrelayRun.run(testbed, Long.getLong("layouts.seed", 3), count));
   }
 }

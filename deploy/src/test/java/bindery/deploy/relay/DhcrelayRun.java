@@ -1,13 +1,16 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.testbed.router.SingleNodeRelay.awaitLog;
-import static bindery.deploy.testbed.router.SingleNodeRelay.eventually;
+import static bindery.deploy.relay.SingleNodeRelay.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.relay.RouterLayout.Port;
+import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaHostNamespaces;
+import bindery.deploy.testbed.kea.KeaSubnet;
+import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -21,8 +24,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Runs generated routers with Kea, dhcrelay and dhclient: {@code DhcrelayRun DIR SEED COUNT}. The
- * router is this process's network namespace. Kea and each customer have their own.
+ * Runs generated routers with Kea, dhcrelay and dhclient. The router is this process's network
+ * namespace. Kea and each customer have their own.
  *
  * <p>With dhcrelay's own numbers, a packet must reach each lease after a reboot. Only on a shared
  * address may the lease instead have no route and a warning. With the options in relays.md, every
@@ -31,90 +34,69 @@ import java.util.stream.IntStream;
 final class DhcrelayRun {
   private static final String ISC_ROOT =
       System.getenv().getOrDefault("DHCPD_ROOT", "/var/cache/bindery/dhcpd");
+  private static final String KEA_HOST = KeaHostNamespaces.name(1);
   private static final String SERVER = "2001:db8:ff::1";
   private static final Pattern LEASE = Pattern.compile("ia(?:addr|prefix) (\\S+) \\{");
 
   private final SingleNodeRelay relay;
-  private final Path directory;
+  private final Testbed testbed;
   private final RouterLayout layout;
   private final Map<String, Port> holders = new HashMap<>();
 
-  private DhcrelayRun(SingleNodeRelay relay, Path directory, RouterLayout layout) {
+  private DhcrelayRun(SingleNodeRelay relay, Testbed testbed, RouterLayout layout) {
     this.relay = relay;
-    this.directory = directory;
+    this.testbed = testbed;
     this.layout = layout;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    long seed = Long.parseLong(arguments[1]);
+  static void run(Testbed testbed, long seed, int count) throws Exception {
     List<RouterLayout> layouts =
-        IntStream.range(0, Integer.parseInt(arguments[2]))
-            .mapToObj(i -> RouterLayout.draw(seed + i, i + 1))
-            .toList();
+        IntStream.range(0, count).mapToObj(i -> RouterLayout.draw(seed + i, i + 1)).toList();
     Files.createDirectories(Path.of("/run/netns"));
     SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
     SystemCommands.run("mount -t sysfs sysfs /sys");
     Files.writeString(Path.of("/proc/sys/net/ipv6/conf/all/forwarding"), "1");
-    SingleNodeRelay.run(
-        directory,
-        directory,
-        "any",
-        relay -> {
-          startKea(relay, directory, layouts);
-          for (RouterLayout layout : layouts) {
-            new DhcrelayRun(relay, directory, layout).run();
-          }
-        });
+    SingleNodeRelay relay = new SingleNodeRelay(testbed, "any");
+    startKea(relay, testbed, layouts);
+    for (RouterLayout layout : layouts) {
+      new DhcrelayRun(relay, testbed, layout).play();
+    }
   }
 
-  private static void startKea(SingleNodeRelay relay, Path directory, List<RouterLayout> layouts)
+  private static void startKea(SingleNodeRelay relay, Testbed testbed, List<RouterLayout> layouts)
       throws IOException {
     // The spare port keeps the bridge up while the router is down.
-    SystemCommands.run("ip netns add server");
+    SystemCommands.run("ip netns add " + KEA_HOST);
     ipIn(
         relay,
-        "server",
+        KEA_HOST,
         "link add core type bridge mcast_snooping 0\nlink add spare up master core type veth peer name far\n"
             + "link set far up\n"
             + up("core", "fe80::2", SERVER));
-    eventually(() -> assertThat(relay.output("ip -n server link show core")).contains("state UP"));
-    String subnet =
-        """
-        { "id": %1$d, "subnet": "2001:db8:%1$d::/64", "pools": [{ "pool": "2001:db8:%1$d::1:0/112" }],
-          "pd-pools": [{ "prefix": "3fff:%1$d::", "prefix-len": 48, "delegated-len": 56 }] }
-        """;
-    Path leases = directory.resolve("kea-leases6.csv");
-    String config =
-        relay.write(
-            "kea.json",
-            """
-            { "Dhcp6": { "interfaces-config": { "interfaces": ["core/%s"] },
-              "server-id": { "type": "LL", "persist": false },
-              "lease-database": { "type": "memfile", "name": "%s" },
-              "loggers": [{ "name": "kea-dhcp6", "severity": "INFO", "output_options": [{ "output": "stdout" }] }],
-              "store-extended-info": true, "cache-max-age": 0, "subnet6": [%s] } }
-            """
-                .formatted(
-                    SERVER,
-                    leases,
-                    layouts.stream()
-                        .flatMap(layout -> layout.ports().stream())
-                        .map(Port::subnet)
-                        .distinct()
-                        .map(subnet::formatted)
-                        .collect(Collectors.joining(","))));
-    awaitLog(
-        start(
-            relay,
-            "ip netns exec server env KEA_LOCKFILE_DIR=none KEA_PIDFILE_DIR=%1$s KEA_DHCP_DATA_DIR=%1$s kea-dhcp6 -c %2$s"
-                .formatted(directory, config)),
-        "DHCP6_STARTED");
-    relay.api("link import-kea " + config + " --source kea");
-    awaitLog(relay.startApi("feed kea-csv " + leases + " --source kea --follow"), "resynced");
+    eventually(
+        () ->
+            assertThat(relay.output("ip -n " + KEA_HOST + " link show core")).contains("state UP"));
+    KeaConfig config =
+        new KeaConfig(KeaVersion.INSTALLED, 1)
+            .listen("core", SERVER)
+            .withoutLeaseCache()
+            .log("INFO", "kea-dhcp6");
+    for (int id :
+        layouts.stream()
+            .flatMap(layout -> layout.ports().stream())
+            .map(Port::subnet)
+            .distinct()
+            .toList()) {
+      config.subnets(
+          new KeaSubnet(id, "2001:db8:" + id + "::/64")
+              .addresses("2001:db8:" + id + "::1:0/112")
+              .prefixes("3fff:" + id + "::/48", 56));
+    }
+    testbed.addKea(config).start();
+    testbed.startFeeder("kea-csv").awaitLog("resynced");
   }
 
-  private void run() throws Exception {
+  private void play() throws Exception {
     System.out.println(layout);
     layout.ports().forEach(port -> SystemCommands.run("ip netns add " + port.name()));
     powerOn();
@@ -128,7 +110,7 @@ final class DhcrelayRun {
     }
 
     RestartableProcess service = relay.startRoutes("--addresses");
-    awaitLog(service, "event=routes_complete");
+    service.awaitLog("event=routes_complete");
     holders.forEach(
         (lease, port) ->
             eventually(
@@ -147,7 +129,7 @@ final class DhcrelayRun {
 
     getLeases("-l \"%1$s#$(cat /sys/class/net/%1$s/ifindex)\"");
     holders.keySet().forEach(lease -> eventually(() -> assertReachable(lease)));
-    relay.stop(service);
+    relay.router().stop();
     powerOff();
     layout.ports().forEach(port -> SystemCommands.run("ip netns delete " + port.name()));
   }
@@ -156,7 +138,8 @@ final class DhcrelayRun {
     StringBuilder lines = new StringBuilder();
     int index = 2;
     for (String name : layout.interfaces()) {
-      String peer = name.startsWith("port") ? "wan netns " + name : "to-" + name + " netns server";
+      String peer =
+          name.startsWith("port") ? "wan netns " + name : "to-" + name + " netns " + KEA_HOST;
       lines.append("link add %s index %d type veth peer name %s\n".formatted(name, index++, peer));
       if (name.startsWith("management")) {
         // Some have a link-local address, and some no IPv6 address at all.
@@ -169,7 +152,7 @@ final class DhcrelayRun {
     relay.ip(lines.toString());
     ipIn(
         relay,
-        "server",
+        KEA_HOST,
         layout.interfaces().stream()
                 .filter(name -> !name.startsWith("port"))
                 .map(name -> up("to-" + name))
@@ -200,17 +183,16 @@ final class DhcrelayRun {
             .map(port -> portOption.formatted(port.name()))
             .collect(Collectors.joining(" "));
     RestartableProcess dhcrelay =
-        start(relay, "dhcrelay -6 -d --no-pid %s -u %s%%uplink".formatted(ports, SERVER));
-    awaitLog(dhcrelay, "Sending on");
+        start("dhcrelay -6 -d --no-pid %s -u %s%%uplink".formatted(ports, SERVER));
+    dhcrelay.awaitLog("Sending on");
     List<RestartableProcess> clients = new ArrayList<>();
     for (Port port : layout.ports()) {
       clients.add(
           start(
-              relay,
               "ip netns exec %s dhclient -6 -N -P -d --no-pid -sf /bin/true -cf /dev/null -lf %s wan"
-                  .formatted(port.name(), directory.resolve(port.name()))));
+                  .formatted(port.name(), testbed.directory().resolve(port.name()))));
     }
-    clients.forEach(client -> awaitLog(client, "Bound to lease"));
+    clients.forEach(client -> client.awaitLog("Bound to lease"));
     for (Port port : layout.ports()) {
       eventually(() -> assertThat(leasesOf(port)).hasSize(2));
       leasesOf(port).forEach(lease -> holders.put(lease, port));
@@ -221,7 +203,7 @@ final class DhcrelayRun {
 
   private List<String> leasesOf(Port port) throws IOException {
     return LEASE
-        .matcher(Files.readString(directory.resolve(port.name())))
+        .matcher(Files.readString(testbed.directory().resolve(port.name())))
         .results()
         .map(match -> match.group(1))
         .distinct()
@@ -229,7 +211,7 @@ final class DhcrelayRun {
   }
 
   private boolean isWithheld(String lease, RestartableProcess service) throws Exception {
-    return relay.routes().stream().noneMatch(route -> route.startsWith(lease + " "))
+    return relay.router().routes().stream().noneMatch(route -> route.startsWith(lease + " "))
         && Pattern.compile(lease + "(/128)? \\([^)]*-l port#INDEX").matcher(service.log()).find();
   }
 
@@ -242,7 +224,9 @@ final class DhcrelayRun {
       isReachable = false; // no route
     }
     assertThat(isReachable)
-        .as("%s on %s of %s, with routes %s", lease, holders.get(lease), layout, relay.routes())
+        .as(
+            "%s on %s of %s, with routes %s",
+            lease, holders.get(lease), layout, relay.router().routes())
         .isTrue();
   }
 
@@ -264,8 +248,9 @@ final class DhcrelayRun {
     SystemCommands.run("ip -n " + namespace + " -batch " + relay.write("batch", lines));
   }
 
-  private static RestartableProcess start(SingleNodeRelay relay, String command) {
-    return relay.start(
+  private RestartableProcess start(String command) {
+    return testbed.startProcess(
+        "isc-" + testbed.processes().size(),
         List.of(
             "sh",
             "-c",

@@ -2,13 +2,13 @@ package bindery.deploy.relay;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.testbed.router.SingleNodeRelay;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
  * Feeds the rows that Kea 3.0 writes at unusual sites, one subnet for each, and checks the answers,
- * lookups and routes. Arguments: {@code DIR INPUTS}.
+ * lookups and routes.
  */
 final class KeaSitesRun {
   private final SingleNodeRelay relay;
@@ -17,13 +17,12 @@ final class KeaSitesRun {
     this.relay = relay;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    Path inputs = Path.of(arguments[1]);
-    SingleNodeRelay.run(directory, directory, "any", relay -> new KeaSitesRun(relay).run(inputs));
+  static void run(Testbed testbed) throws Exception {
+    new KeaSitesRun(new SingleNodeRelay(testbed, "any"))
+        .play(Path.of("src/test/resources/inputs/kea-and-relays").toAbsolutePath());
   }
 
-  private void run(Path inputs) throws Exception {
+  private void play(Path inputs) throws Exception {
     relay.ip(Files.readString(inputs.resolve("host.ip")));
     relay.api("link import-kea " + inputs.resolve("kea-dhcp6.conf") + " --source kea");
     for (int resync = 0; resync < 2; resync++) {
@@ -49,7 +48,7 @@ final class KeaSitesRun {
   }
 
   private void checkRoutes() throws Exception {
-    assertThat(relay.dryRun(""))
+    assertThat(relay.router().dryRun())
         .contains("3fff:2:0:100::/56 via fe80::a dev access2 ")
         .contains("3fff:2:0:200::/56 via fe80::b dev access2 ")
         .contains("3fff:3:0:100::/56 via fe80::31 dev access3 ")
@@ -58,7 +57,7 @@ final class KeaSitesRun {
         .contains("3fff:8:0:100::/56 via fe80::81 dev access8 ")
         .contains("3fff:8:0:200::/56 via fe80::82 dev access8 ")
         .doesNotContain("dev uplink");
-    assertThat(relay.dryRun("--link 2001:db8:ffff::a --interface access7"))
+    assertThat(relay.router().dryRun("--link", "2001:db8:ffff::a", "--interface", "access7"))
         .contains("3fff:7:0:100::/56 via fe80::71 dev access7 ", "3fff:7:0:200::/56 (another relay")
         .doesNotContain("via fe80::72", "see --interface");
   }

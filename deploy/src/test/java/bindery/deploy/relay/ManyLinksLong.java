@@ -1,7 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,9 +12,8 @@ final class ManyLinksLong {
 
   @ParameterizedTest(name = "{0} links, leasequery.active: {1}")
   @CsvSource({"500, any", "4000, any", "500, none", "4000, none"})
-  void routes_ofManyLinks_followTheLeases(String links, String active, @TempDir Path directory)
+  void routes_ofManyLinks_followTheLeases(int links, String active, @TempDir Path directory)
       throws Exception {
-    PackagedProgram.unpack(directory);
-    NamespaceRunner.run(ManyLinksRun.class, MINUTES_MAX, directory.toString(), links, active);
+    Testbed.run(directory, MINUTES_MAX, testbed -> ManyLinksRun.run(testbed, links, active));
   }
 }

@@ -1,24 +1,16 @@
 package bindery.deploy.relay;
 
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
-import bindery.deploy.testbed.router.SingleNodeRelay;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Runs {@link ManyLinksLong} in its own namespaces: {@code ManyLinksRun DIR LINKS ACTIVE}. */
+/** Plays the scenario of {@link ManyLinksLong}. */
 final class ManyLinksRun {
   private static final int ROUNDS = 3;
 
   private ManyLinksRun() {}
-
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    int links = Integer.parseInt(arguments[1]);
-    String mode = arguments[2].equals("any") ? "mode=shared_subscription" : "mode=polling";
-    SingleNodeRelay.run(directory, directory, arguments[2], relay -> run(relay, links, mode));
-  }
 
   private static String prefix(int client) {
     return "3fff:%x::/56".formatted(client);
@@ -35,7 +27,9 @@ final class ManyLinksRun {
     return prefix(client) + " via fe80::1 dev v" + link;
   }
 
-  private static void run(SingleNodeRelay relay, int links, String mode) throws Exception {
+  static void run(Testbed testbed, int links, String active) throws Exception {
+    SingleNodeRelay relay = new SingleNodeRelay(testbed, active);
+    String mode = active.equals("any") ? "mode=shared_subscription" : "mode=polling";
     relay.links(IntStream.rangeClosed(1, links).mapToObj("2001:db8:%x::/64"::formatted).toList());
     List<String> lines = new ArrayList<>();
     List<String> expected = new ArrayList<>();
@@ -57,10 +51,10 @@ final class ManyLinksRun {
 
     long startNanos = System.nanoTime();
     RestartableProcess service = relay.startRoutes("");
-    relay.awaitRoutes(expected);
+    relay.router().awaitRoutes(expected);
     System.out.printf(
         "%d links, %s: all routes %.1f s after the start%n", links, mode, secondsSince(startNanos));
-    SingleNodeRelay.awaitLog(service, mode);
+    service.awaitLog(mode);
     for (int round = 1; round <= ROUNDS; round++) {
       relay.tick();
       startNanos = System.nanoTime();
@@ -68,7 +62,7 @@ final class ManyLinksRun {
       long fedNanos = System.nanoTime();
       expected.remove(route(round, round));
       expected.add(route(links + round, links));
-      relay.awaitRoutes(expected);
+      relay.router().awaitRoutes(expected);
       System.out.printf(
           "%d links, %s: a new and a released prefix took %.1f s after the feeder exited,"
               + " %.1f s after it started%n",

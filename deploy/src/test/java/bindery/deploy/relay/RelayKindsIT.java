@@ -1,7 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,15 +14,13 @@ final class RelayKindsIT {
 
   @Test
   void routes_onEveryKindOfRelay_pointToRightClient(@TempDir Path directory) throws Exception {
-    PackagedProgram.unpack(directory);
-    NamespaceRunner.run(RelayKindsRun.class, MINUTES_MAX, directory.toString());
+    Testbed.run(directory, MINUTES_MAX, RelayKindsRun::run);
   }
 
   @Test
   void keaLeases_atUnusualSites_giveRightAnswersAndRoutes(@TempDir Path directory)
       throws Exception {
-    PackagedProgram.unpack(directory);
-    Path inputs = Path.of("src/test/resources/inputs/kea-and-relays").toAbsolutePath();
-    NamespaceRunner.run(KeaSitesRun.class, MINUTES_MAX, directory.toString(), inputs.toString());
+
+    Testbed.run(directory, MINUTES_MAX, KeaSitesRun::run);
   }
 }

@@ -1,24 +1,22 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.testbed.router.SingleNodeRelay.awaitLog;
-import static bindery.deploy.testbed.router.SingleNodeRelay.eventually;
-import static bindery.deploy.testbed.router.SingleNodeRelay.hop;
-import static bindery.deploy.testbed.router.SingleNodeRelay.page;
-import static bindery.deploy.testbed.router.SingleNodeRelay.port;
+import static bindery.deploy.relay.SingleNodeRelay.eventually;
+import static bindery.deploy.relay.SingleNodeRelay.hop;
+import static bindery.deploy.relay.SingleNodeRelay.page;
+import static bindery.deploy.relay.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
-import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Runs the scenarios of {@link RelayKindsIT} in its own namespaces: {@code RelayKindsRun DIR}. */
+/** Plays the scenario of {@link RelayKindsIT}. */
 final class RelayKindsRun {
   private static final String RELAY_ID = "0003000102005e1000aa";
   private static final int MANY = 12;
@@ -29,12 +27,11 @@ final class RelayKindsRun {
     this.relay = relay;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    SingleNodeRelay.run(directory, directory, "any", relay -> new RelayKindsRun(relay).run());
+  static void run(Testbed testbed) throws Exception {
+    new RelayKindsRun(new SingleNodeRelay(testbed, "any")).play();
   }
 
-  private void run() throws Exception {
+  private void play() throws Exception {
     relay.links(
         IntStream.rangeClosed(1, 20 + MANY).mapToObj(i -> "2001:db8:" + i + "::/64").toList());
     foreignTunnelRoutes();
@@ -57,7 +54,7 @@ final class RelayKindsRun {
             relay.put(11, "3fff:1:100::/56", hop(0, "2001:db8:1::1", "fe80::11", "")),
             relay.put(12, "3fff:1:200::/56", hop(0, "2001:db8:1::1", "fe80::12", ""))));
 
-    assertThat(relay.dryRun(""))
+    assertThat(relay.router().dryRun())
         .contains("route add 3fff:1:100::/56 via fe80::11 dev one proto 154 ")
         .doesNotContain("route add 3fff:1:200::/56");
     relay.ip("link delete one\n");
@@ -84,19 +81,20 @@ final class RelayKindsRun {
     String second = "3fff:2:200::/56 via fe80::22 dev port2 table 77";
 
     RestartableProcess service = relay.startRoutes("--table 77");
-    awaitLog(service, "event=routes_complete");
-    assertThat(relay.routes()).containsExactly(first, second);
-    assertThat(service.log()).contains("event=prefixes_without_route", "3fff:2:300::/56 (");
+    service.awaitLog("event=routes_complete");
+    assertThat(relay.router().routes()).containsExactly(first, second);
+    service.awaitLog("event=prefixes_without_route");
+    assertThat(service.log()).contains("3fff:2:300::/56 (");
     assertThat(page("/readyz")).startsWith("200 ready\n1 delegated prefix has no route");
     assertThat(page("/metrics")).contains("\nbindery_routes_left_out 1.0\n");
 
     relay.ip(port("port3", 23, link + "/64") + "link delete port1\nlink delete port2\n");
-    relay.awaitRoutes(List.of("3fff:2:300::/56 via fe80::23 dev port3 table 77"));
+    relay.router().awaitRoutes(List.of("3fff:2:300::/56 via fe80::23 dev port3 table 77"));
 
     relay.ip(port("port4", 24, link + "/64") + "link delete port3\n");
     eventually(() -> assertThat(page("/readyz")).startsWith("503 not ready\n3 delegated"));
-    assertThat(relay.routes()).isEmpty();
-    relay.stop(service);
+    assertThat(relay.router().routes()).isEmpty();
+    relay.router().stop();
     relay.ip("link delete port4\n");
   }
 
@@ -113,8 +111,8 @@ final class RelayKindsRun {
                 hop(0, "2001:db8:3::1", "fe80::31", ""))));
     String route = "3fff:3:100::/56 via 2001:db8:fe::2 dev edge ";
 
-    assertThat(relay.dryRun("--relay " + RELAY_ID)).contains(route);
-    assertThat(relay.dryRun("--link 2001:db8:3::1")).contains(route);
+    assertThat(relay.router().dryRun("--relay", RELAY_ID)).contains(route);
+    assertThat(relay.router().dryRun("--link", "2001:db8:3::1")).contains(route);
     assertThat(relay.query("link 2001:db8:3::1 -o routes --interface edge")).contains(route);
     relay.ip("link delete core\nlink delete edge\n");
   }
@@ -144,7 +142,7 @@ final class RelayKindsRun {
             + dhcpdLease("ia-pd", 2, "iaprefix 3fff:4:200::/56");
     relay.api("feed dhcpd " + relay.write("dhcpd6.leases", leases));
 
-    assertThat(relay.dryRun(""))
+    assertThat(relay.router().dryRun())
         .contains("route add 3fff:4:100::/56 via 2001:db8:44::10 dev four proto 154 ")
         .contains("no route for 1 of the delegated prefixes: 3fff:4:200::/56 (no next hop")
         .doesNotContain("route add 3fff:4:200::/56");
@@ -159,7 +157,7 @@ final class RelayKindsRun {
     }
     relay.ip(ports.toString());
     RestartableProcess service = relay.startRoutes(arguments);
-    awaitLog(service, mode);
+    service.awaitLog(mode);
     List<String> lines = new ArrayList<>();
     List<String> expected = new ArrayList<>();
     for (int round = 0; round < 6; round++) {
@@ -175,7 +173,7 @@ final class RelayKindsRun {
       if (round == 0 || round == 5) {
         relay.feed(lines);
         lines.clear();
-        relay.awaitRoutes(expected);
+        relay.router().awaitRoutes(expected);
       }
     }
     relay.tick();
@@ -191,9 +189,9 @@ final class RelayKindsRun {
             hop(0, "2001:db8:19::1", "fe80::11", "")));
     relay.feed(lines);
 
-    relay.awaitRoutes(expected.subList(11, 20));
+    relay.router().awaitRoutes(expected.subList(11, 20));
     assertThat(service.log()).doesNotContain("mode=polling", "prefixes_without_route");
-    relay.stop(service);
+    relay.router().stop();
     for (int link = firstLink; link < firstLink + links; link++) {
       relay.ip("link delete v" + link + "\n");
     }

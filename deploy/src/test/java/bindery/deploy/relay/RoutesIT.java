@@ -1,7 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,7 +11,6 @@ final class RoutesIT {
 
   @Test
   void relay_afterReboot_restoresItsRoutes(@TempDir Path directory) throws Exception {
-    PackagedProgram.unpack(directory);
-    NamespaceRunner.run(RoutesRun.class, MINUTES_MAX, directory.toString());
+    Testbed.run(directory, MINUTES_MAX, RoutesRun::run);
   }
 }

@@ -1,7 +1,6 @@
 package bindery.deploy.relay;
 
-import bindery.deploy.testbed.PackagedProgram;
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,12 +14,13 @@ final class RoutesLong {
 
   @Test
   void routes_afterEachFault_matchLiveLeases(@TempDir Path directory) throws Exception {
-    PackagedProgram.unpack(directory);
-    NamespaceRunner.run(
-        RoutesSoakRun.class,
+    Testbed.run(
+        directory,
         MINUTES_MAX,
-        directory.toString(),
-        System.getProperty("routes.rounds", "20"),
-        System.getProperty("routes.seed", String.valueOf(System.nanoTime())));
+        testbed ->
+            RoutesSoakRun.run(
+                testbed,
+                Integer.getInteger("routes.rounds", 20),
+                Long.getLong("routes.seed", System.nanoTime())));
   }
 }

@@ -3,48 +3,40 @@ package bindery.deploy.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.RelayTestNetwork;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Runs {@link RoutesIT} in its own namespaces: {@code RoutesRun DIR}. */
+/** Plays the scenario of {@link RoutesIT}. */
 final class RoutesRun {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String FOREIGN = "3fff:0:300::/56 via fe80::7 dev eth1";
 
-  private final Path directory;
+  private final Testbed testbed;
   private final RelayTestNetwork site;
 
-  private RoutesRun(Path directory, RelayTestNetwork site) {
-    this.directory = directory;
+  private RoutesRun(Testbed testbed, RelayTestNetwork site) {
+    this.testbed = testbed;
     this.site = site;
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    try (RelayTestNetwork site = RelayTestNetwork.start(directory)) {
-      try {
-        new RoutesRun(directory, site).run();
-      } catch (AssertionError | RuntimeException e) {
-        System.err.println(site.logTails());
-        throw e;
-      }
-    }
+  static void run(Testbed testbed) throws Exception {
+    new RoutesRun(testbed, new RelayTestNetwork(testbed)).play();
   }
 
-  private void run() throws Exception {
-    site.run("link", "put", "a", "2001:db8:a::/64");
+  private void play() throws Exception {
+    testbed.bindery("link", "put", "a", "2001:db8:a::/64");
     long now = System.currentTimeMillis() / 1_000;
     feed(put(1, "fe80::1", now), put(2, "fe80::2", now), put(3, "fe80::3", now));
     SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
     assertThat(site.isClientReachable()).as("without a route").isFalse();
 
-    site.node(1).kill(); // the first server that the relay queries
+    testbed.cluster().node(1).kill(); // the first server that the relay queries
     RestartableProcess routeService = site.startRouteService();
     until("the host behind the prefix is reachable", site::isClientReachable);
     assertThat(site.routes())
@@ -84,9 +76,9 @@ final class RoutesRun {
   }
 
   private void feed(String... lines) throws IOException {
-    Path file = directory.resolve("lines");
+    Path file = testbed.directory().resolve("lines");
     Files.writeString(file, String.join("\n", lines) + "\n");
-    site.run("feed", "json", file.toString(), "--source", "test");
+    testbed.bindery("feed", "json", file.toString(), "--source", "test");
   }
 
   private static void until(String description, Callable<Boolean> condition) {

@@ -3,8 +3,8 @@ package bindery.deploy.relay;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
-import bindery.deploy.testbed.router.RelayTestNetwork;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the rounds of {@link RoutesLong}; its arguments are {@code DIR ROUNDS SEED}. Each round
- * grants, renews, moves and ends leases while a node, the relay or its route service is killed. The
- * relay must then have exactly the routes of the live leases.
+ * Runs the rounds of {@link RoutesLong}. Each round grants, renews, moves and ends leases while a
+ * node, the relay or its route service is killed. The relay must then have exactly the routes of
+ * the live leases.
  */
 final class RoutesSoakRun {
   private static final int CHANGES = 40;
   private static final int PREFIXES = 200;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final Path directory;
+  private final Testbed testbed;
   private final RelayTestNetwork site;
   private final Random random;
 
@@ -40,27 +40,20 @@ final class RoutesSoakRun {
   private int killedNode;
   private @Nullable RestartableProcess routeService;
 
-  private RoutesSoakRun(Path directory, RelayTestNetwork site, long seed) {
-    this.directory = directory;
+  private RoutesSoakRun(Testbed testbed, RelayTestNetwork site, long seed) {
+    this.testbed = testbed;
     this.site = site;
     this.random = new Random(seed);
   }
 
-  public static void main(String[] arguments) throws Exception {
-    Path directory = Path.of(arguments[0]);
-    long seed = Long.parseLong(arguments[2]);
-    try (RelayTestNetwork site = RelayTestNetwork.start(directory)) {
-      RoutesSoakRun loop = new RoutesSoakRun(directory, site, seed);
-      try {
-        site.run("link", "put", "a", "2001:db8:a::/64");
-        loop.routeService = site.startRouteService();
-        for (int round = 1; round <= Integer.parseInt(arguments[1]); round++) {
-          loop.round(round);
-        }
-      } catch (AssertionError | RuntimeException e) {
-        System.err.println("seed " + seed + site.logTails());
-        throw e;
-      }
+  static void run(Testbed testbed, int rounds, long seed) throws Exception {
+    System.out.println("seed " + seed);
+    RelayTestNetwork site = new RelayTestNetwork(testbed);
+    RoutesSoakRun loop = new RoutesSoakRun(testbed, site, seed);
+    testbed.bindery("link", "put", "a", "2001:db8:a::/64");
+    loop.routeService = site.startRouteService();
+    for (int round = 1; round <= rounds; round++) {
+      loop.round(round);
     }
   }
 
@@ -111,9 +104,9 @@ final class RoutesSoakRun {
 
   private void feed(List<String> lines) {
     try {
-      Path file = directory.resolve("lines");
+      Path file = testbed.directory().resolve("lines");
       Files.writeString(file, String.join("\n", lines) + "\n");
-      site.run("feed", "json", file.toString(), "--source", "test");
+      testbed.bindery("feed", "json", file.toString(), "--source", "test");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -123,13 +116,12 @@ final class RoutesSoakRun {
   private String injectFaults() {
     List<String> descriptions = new ArrayList<>();
     if (killedNode > 0) {
-      site.node(killedNode).start();
-      site.awaitReady(killedNode);
+      testbed.cluster().node(killedNode).start().awaitReady();
       killedNode = 0;
     }
     if (random.nextBoolean()) {
       killedNode = 1 + random.nextInt(RelayTestNetwork.NODES);
-      site.node(killedNode).kill();
+      testbed.cluster().node(killedNode).kill();
       descriptions.add("n" + killedNode + " killed");
     }
     int choice = random.nextInt(3);
@@ -153,7 +145,7 @@ final class RoutesSoakRun {
   }
 
   /** Returns the next hop of each prefix that the relay has a route for. */
-  private Map<String, String> routes() throws IOException {
+  private Map<String, String> routes() {
     Map<String, String> routes = new TreeMap<>();
     for (String line : site.routes()) {
       String[] words = line.split(" ", -1);

@@ -1,11 +1,12 @@
 package bindery.deploy.relay;
 
-import static bindery.deploy.testbed.router.SingleNodeRelay.hop;
-import static bindery.deploy.testbed.router.SingleNodeRelay.port;
+import static bindery.deploy.relay.SingleNodeRelay.hop;
+import static bindery.deploy.relay.SingleNodeRelay.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
-import bindery.deploy.testbed.router.SingleNodeRelay;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -18,7 +19,10 @@ final class VrfRun {
   private VrfRun() {}
 
   public static void main(String[] arguments) throws Exception {
-    SingleNodeRelay.run(Path.of(arguments[0]), Path.of(arguments[1]), "any", VrfRun::run);
+    Path scratch = Path.of(arguments[1]);
+    PackagedProgram program =
+        PackagedProgram.ofLauncher(Path.of(arguments[0], "bindery/bin/bindery"), scratch);
+    Testbed.runHere(program, scratch, testbed -> run(new SingleNodeRelay(testbed, "any")));
   }
 
   private static void run(SingleNodeRelay relay) throws Exception {
@@ -46,20 +50,20 @@ final class VrfRun {
     // An earlier version left the first route in the main table. The second has a foreign route,
     // but in another table.
     RestartableProcess service = relay.startRoutes("");
-    relay.awaitRoutes(List.of(RED + " table 10", BLUE, PLAIN));
+    relay.router().awaitRoutes(List.of(RED + " table 10", BLUE, PLAIN));
     assertThat(relay.output("ip -6 route get 3fff:1:100::1 vrf red"))
         .contains("via fe80::1 dev port1");
     assertThat(relay.query("link 2001:db8:1::1 -o routes --interface port1"))
         .contains(RED + " table 10 ");
 
     relay.ip("link set port1 master blue\naddress replace 2001:db8:1::1/64 dev port1 nodad\n");
-    relay.awaitRoutes(List.of(RED + " table 100000", BLUE, PLAIN));
+    relay.router().awaitRoutes(List.of(RED + " table 100000", BLUE, PLAIN));
 
     service.kill();
     relay.tick();
     relay.feed(List.of(relay.end(2, "3fff:2:100::/56")));
     var unused = relay.startRoutes("");
-    relay.awaitRoutes(List.of(RED + " table 100000", PLAIN));
+    relay.router().awaitRoutes(List.of(RED + " table 100000", PLAIN));
     assertThat(relay.output("ip -6 route show proto bgp").lines()).hasSize(2);
 
     // The number is the index of another interface, so this route needs a probe inside the VRF.
@@ -70,8 +74,12 @@ final class VrfRun {
                 4,
                 "3fff:1:400::/56",
                 hop(0, "2001:db8:1::1", "fe80::4", RelayKindsRun.byIndex(100_012)))));
-    relay.awaitRoutes(
-        List.of(
-            RED + " table 100000", PLAIN, "3fff:1:400::/56 via fe80::4 dev port1 table 100000"));
+    relay
+        .router()
+        .awaitRoutes(
+            List.of(
+                RED + " table 100000",
+                PLAIN,
+                "3fff:1:400::/56 via fe80::4 dev port1 table 100000"));
   }
 }

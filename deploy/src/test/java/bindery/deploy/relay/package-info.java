@@ -1,7 +1,7 @@
 /**
  * Tests the kernel routes of a Linux relay with real packets. {@link
- * bindery.deploy.testbed.router.RelayTestNetwork} runs three nodes, and puts an outside host, the
- * relay and a client behind it in separate network namespaces.
+ * bindery.deploy.relay.RelayTestNetwork} runs three nodes, and puts an outside host, the relay and
+ * a client behind it in separate network namespaces.
  */
 @NullMarked
 package bindery.deploy.relay;

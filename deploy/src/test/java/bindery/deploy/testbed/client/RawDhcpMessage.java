@@ -3,6 +3,7 @@ package bindery.deploy.testbed.client;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Builds the DHCPv6 messages of clients and relays (RFC 8415 8, 9), and unwraps the server's
@@ -39,27 +40,42 @@ public final class RawDhcpMessage {
   private static final int HEADER_OCTETS = 4;
   private static final int RELAY_HEADER_OCTETS = 34;
 
+  private static final AtomicInteger TRANSACTIONS = new AtomicInteger();
+
+  private final int transaction;
   private final ByteArrayOutputStream octets = new ByteArrayOutputStream();
 
-  private RawDhcpMessage() {}
+  private RawDhcpMessage(int transaction, byte[] start) {
+    this.transaction = transaction;
+    octets.writeBytes(start);
+  }
 
-  /** Creates a client message with no options. */
-  public static RawDhcpMessage of(int type, int transaction) {
-    RawDhcpMessage message = new RawDhcpMessage();
-    message.octets.writeBytes(
-        ByteBuffer.allocate(HEADER_OCTETS).putInt(type << 24 | transaction).array());
-    return message;
+  /** Creates a client message with a new transaction ID and no options. */
+  public static RawDhcpMessage of(int type) {
+    int transaction = TRANSACTIONS.incrementAndGet() & 0xff_ffff;
+    return new RawDhcpMessage(
+        transaction, ByteBuffer.allocate(HEADER_OCTETS).putInt(type << 24 | transaction).array());
+  }
+
+  /** Returns this message as these relays forward it. The one nearest to the client is first. */
+  public RawDhcpMessage via(List<SimulatedRelayHop> hops) {
+    byte[] relayed = octets();
+    for (int count = 0; count < hops.size(); count++) {
+      relayed = relayForward(count, hops.get(count), relayed);
+    }
+    return new RawDhcpMessage(transaction, relayed);
   }
 
   /** Wraps a message in a RELAY-FORW. */
   public static byte[] relayForward(int hopCount, SimulatedRelayHop hop, byte[] inner) {
-    RawDhcpMessage message = new RawDhcpMessage();
-    message.octets.write(RELAY_FORW);
-    message.octets.write(hopCount);
-    message.octets.writeBytes(hop.link());
-    message.octets.writeBytes(hop.peer());
-    message.octets.writeBytes(hop.options());
-    return message.addOption(RELAY_MSG, inner).octets();
+    ByteArrayOutputStream message = new ByteArrayOutputStream();
+    message.write(RELAY_FORW);
+    message.write(hopCount);
+    message.writeBytes(hop.link());
+    message.writeBytes(hop.peer());
+    message.writeBytes(hop.options());
+    message.writeBytes(option(RELAY_MSG, inner));
+    return message.toByteArray();
   }
 
   /** Appends an option and returns this message. */
@@ -84,7 +100,7 @@ public final class RawDhcpMessage {
    * Unwraps the RELAY-REPL layers and returns the options of the REPLY. Returns an empty list if
    * the datagram is not a reply to this transaction.
    */
-  public static List<RawDhcpOption> replyOptions(int transaction, byte[] datagram) {
+  List<RawDhcpOption> replyOptions(byte[] datagram) {
     byte[] message = datagram;
     while (message.length > RELAY_HEADER_OCTETS && message[0] == RELAY_REPL) {
       message =

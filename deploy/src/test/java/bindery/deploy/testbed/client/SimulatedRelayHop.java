@@ -5,8 +5,6 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
-import java.util.List;
 
 /**
  * Holds the link-address, peer-address and options that one simulated relay adds to a client's
@@ -14,9 +12,6 @@ import java.util.List;
  */
 public final class SimulatedRelayHop {
   private static final int ENTERPRISE = 32473; // RFC 5612: for documentation
-  private static final byte[] EAST = HexFormat.of().parseHex("0003000102005e100001");
-  private static final byte[] WEST = HexFormat.of().parseHex("000200007ed977657374");
-  private static final byte[] CAMPUS = HexFormat.of().parseHex("000100012c00000002005e100003");
 
   private final byte[] link;
   private final byte[] peer;
@@ -38,38 +33,6 @@ public final class SimulatedRelayHop {
 
   public byte[] options() {
     return options;
-  }
-
-  /** Returns the path through a relay that has one link. */
-  public static List<SimulatedRelayHop> east(int client, int port) {
-    return List.of(
-        new SimulatedRelayHop(
-            parseAddress("2001:db8:a::1"),
-            linkLocal(client),
-            options("ge-" + port % 8 + "/" + client % 20, "east-" + port + "-" + client, EAST)));
-  }
-
-  /** Returns the path through a relaying access node and an upstream relay, outermost first. */
-  public static List<SimulatedRelayHop> west(int client, int port) {
-    int node = client % 3 + 1;
-    byte[] inner = parseAddress("2001:db8:b::" + node);
-    byte[] accessRelayId = HexFormat.of().parseHex("0003000102005e1000b" + node);
-    return List.of(
-        new SimulatedRelayHop(
-            parseAddress("2001:db8:bb::1"), inner, options("ae" + node, "west-node-" + node, WEST)),
-        new SimulatedRelayHop(
-            inner,
-            linkLocal(client),
-            options("xdsl-" + client, "line-" + port + "-" + client, accessRelayId)));
-  }
-
-  /** Returns the path through the relay of a shared network. */
-  public static List<SimulatedRelayHop> campus(int client, int port) {
-    return List.of(
-        new SimulatedRelayHop(
-            parseAddress("2001:db8:cc::1"),
-            linkLocal(client),
-            options("vlan" + client % 40, "room-" + port + "-" + client, CAMPUS)));
   }
 
   public static byte[] options(String interfaceId, String remoteId, byte[] relayId) {

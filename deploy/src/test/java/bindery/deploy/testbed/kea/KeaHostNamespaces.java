@@ -1,10 +1,11 @@
 package bindery.deploy.testbed.kea;
 
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,7 +29,7 @@ public final class KeaHostNamespaces {
     SystemCommands.run("ip address add " + NODES_ADDRESS + "/32 dev lo");
     Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1\n");
     for (int host = 1; host <= count; host++) {
-      String name = "h" + host;
+      String name = name(host);
       SystemCommands.run("ip netns add " + name);
       SystemCommands.run("ip link add r%d type veth peer name eth0 netns %s".formatted(host, name));
       SystemCommands.run("ip address add 10.78.%d.1/30 dev r%d".formatted(host, host));
@@ -44,8 +45,13 @@ public final class KeaHostNamespaces {
           "ip -n %s -6 route add default via 2001:db8:ff:%d::1".formatted(name, host));
     }
     for (int host = 1; host <= count; host++) {
-      SystemCommands.awaitLink("h" + host, "eth0");
+      SystemCommands.awaitLink(name(host), "eth0");
     }
+  }
+
+  /** Returns the name of a host's namespace. */
+  public static String name(int host) {
+    return "h" + host;
   }
 
   /** Returns the IPv4 address at which the other servers reach this host. */
@@ -58,11 +64,16 @@ public final class KeaHostNamespaces {
     return "2001:db8:ff:" + host + "::2";
   }
 
-  /** Wraps a command so that it runs on a host. */
-  public static List<String> commandOn(int host, List<String> command) {
-    List<String> all = new ArrayList<>(List.of("nsenter", "--net=/run/netns/h" + host));
-    all.addAll(command);
-    return all;
+  /** Returns the command that runs its arguments on a host. */
+  static List<String> enter(int host) {
+    return List.of("nsenter", "--net=/run/netns/" + name(host));
+  }
+
+  /** Moves the API of each node to {@link #NODES_ADDRESS}, from its next start. */
+  public static void exposeApi(Cluster cluster) {
+    for (Node node : cluster.nodes()) {
+      node.set("api.listen", node.apiAddress().replace("127.0.0.1", NODES_ADDRESS));
+    }
   }
 
   /** Drops the IPv4 traffic between two hosts, in both directions. */

@@ -3,6 +3,7 @@ package bindery.deploy.testbed.kea;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 
@@ -18,7 +19,9 @@ public enum KeaVersion {
   TRIXIE,
 
   /** Debian unstable, which has Kea 3.0 or later. */
-  SID;
+  SID,
+  /** This machine's own Kea, whose files a test sees at Debian's paths. */
+  INSTALLED;
 
   /**
    * The PostgreSQL hook library. Kea needs it since 2.7; earlier versions have the backend built
@@ -35,11 +38,11 @@ public enum KeaVersion {
   }
 
   /**
-   * Returns the version installed on this machine, whose {@code kea-admin} package provides the
-   * database schema.
+   * Returns the suite whose Kea is installed on this machine, whose {@code kea-admin} package
+   * provides the database schema.
    */
-  public static KeaVersion installed() throws IOException {
-    for (KeaVersion version : values()) {
+  public static KeaVersion installedSuite() throws IOException {
+    for (KeaVersion version : List.of(BOOKWORM, TRIXIE, SID)) {
       if (Files.isSameFile(version.root(), Path.of("/"))) {
         return version;
       }
@@ -49,7 +52,7 @@ public enum KeaVersion {
 
   /** Returns the chroot directory. */
   public Path root() throws IOException {
-    Path root = ROOTS.resolve(toString());
+    Path root = this == INSTALLED ? Path.of("/") : ROOTS.resolve(toString());
     if (!Files.isExecutable(root.resolve("usr/sbin/kea-dhcp6"))) {
       throw new IOException(
           "no Kea in " + root + " (expected: run deploy/verify or deploy/kea once)");

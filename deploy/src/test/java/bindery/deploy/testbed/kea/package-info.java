@@ -1,4 +1,4 @@
-/** Configures and runs real Kea servers and their lease databases. */
+/** Configures and runs real Kea servers. */
 @NullMarked
 package bindery.deploy.testbed.kea;
 

@@ -2,7 +2,7 @@ package bindery.deploy.testbed.router;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.cluster.KeaTestbedNode;
+import bindery.deploy.testbed.cluster.Node;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
@@ -27,13 +27,13 @@ public final class NodeLeaseQueries {
   private NodeLeaseQueries() {}
 
   /** Returns the bindings of a link, using a raw query. */
-  public static List<ParsedClientData> byLink(KeaTestbedNode node, String link) throws IOException {
+  public static List<ParsedClientData> byLink(Node node, String link) throws IOException {
     return send(node, SocketRequestor.byLink(SimulatedRelayHop.parseAddress(link), false));
   }
 
   /** Returns the bindings of a link, using {@code bindery query link}. */
-  public static List<ParsedClientData> byLink(
-      PackagedProgram program, KeaTestbedNode node, String link) throws IOException {
+  public static List<ParsedClientData> byLink(PackagedProgram program, Node node, String link)
+      throws IOException {
     PackagedProgram.CommandResult result =
         program.run("query", "link", link, "-o", "json", "--server", node.leasequeryAddress());
     if (result.exitCode() != 0 && result.exitCode() != 4) {
@@ -68,17 +68,17 @@ public final class NodeLeaseQueries {
   }
 
   /** Returns the lease keys of the bindings with this relay-ID, on any link. */
-  public static Set<String> byRelayId(KeaTestbedNode node, String relay) throws IOException {
+  public static Set<String> byRelayId(Node node, String relay) throws IOException {
     return keys(send(node, SocketRequestor.byRelay(HEX.parseHex(relay), ANY_LINK, false)));
   }
 
   /** Returns the lease keys of the bindings with this remote-ID, on any link. */
-  public static Set<String> byRemoteId(KeaTestbedNode node, String remote) throws IOException {
+  public static Set<String> byRemoteId(Node node, String remote) throws IOException {
     return keys(send(node, SocketRequestor.byRemote(HEX.parseHex(remote), ANY_LINK, false)));
   }
 
   /** Returns the lease keys of a client, on any link. */
-  public static Set<String> byClient(KeaTestbedNode node, byte[] client) throws IOException {
+  public static Set<String> byClient(Node node, byte[] client) throws IOException {
     return keys(send(node, SocketRequestor.byClient(client, ANY_LINK, false)));
   }
 
@@ -88,7 +88,7 @@ public final class NodeLeaseQueries {
     return keys;
   }
 
-  private static List<ParsedClientData> send(KeaTestbedNode node, byte[] query) throws IOException {
+  private static List<ParsedClientData> send(Node node, byte[] query) throws IOException {
     SocketRequestor.Answer answer =
         SocketRequestor.send(
             node.leasequerySocketAddress(), query, CONNECT_TIMEOUT_MILLIS, READ_TIMEOUT_MILLIS);
