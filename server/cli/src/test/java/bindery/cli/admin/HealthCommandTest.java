@@ -9,6 +9,7 @@ import bindery.cli.feed.FeedJsonCommandTest;
 import bindery.command.Invocation;
 import bindery.v1.CheckStatus;
 import bindery.v1.ClusterStatus;
+import bindery.v1.Problem;
 import bindery.v1.ProveResponse;
 import java.io.IOException;
 import java.io.InputStream;
@@ -178,5 +179,28 @@ final class HealthCommandTest {
         .contains("\"healthy\":true")
         .contains("\"revision\":100")
         .contains("{\"name\":\"quorum\",\"verdict\":\"ok\",\"text\":\"n1 leads\"}");
+  }
+
+  @Test
+  void health_problems_printsEachWarningAndKeepsNotesForJson() {
+    Problem.Builder problem = Problem.newBuilder().setCause("the cause").setRemedy("Fix it");
+    second.setHealth(
+        healthy("n2")
+            .addChecks(
+                check("requestors", CheckStatus.Verdict.OK, "").toBuilder()
+                    .addProblems(problem.setName("unlisted-requestor")))
+            .addChecks(
+                check("feed", CheckStatus.Verdict.WARNING, "").toBuilder()
+                    .addProblems(problem.setName("clock"))
+                    .addProblems(problem.setName("gap").setCanCostRoutes(true)))
+            .build());
+
+    CommandRun run = runHealth("-o", "json");
+
+    String start = "Warning: " + second.address() + ": node n2: feed: the cause. Fix it ";
+    assertThat(run.exit()).isZero();
+    assertThat(run.err().lines())
+        .containsExactly(start + "[clock]", start + "[gap, can cost routes]");
+    assertThat(run.out()).contains("\"unlisted-requestor\"", "\"can_cost_routes\":true");
   }
 }

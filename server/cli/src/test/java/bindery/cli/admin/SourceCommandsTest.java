@@ -141,4 +141,15 @@ final class SourceCommandsTest {
     assertThat(source("remove", "kea one").exit()).isEqualTo(2);
     assertThat(CommandRun.of("source").exit()).isEqualTo(2);
   }
+
+  @Test
+  void list_connectedFeeder_showsItsAddress() {
+    FeederStatus.Builder feeder =
+        FeederStatus.newBuilder().setName("ha").setAddress("192.0.2.5").setNode("n2");
+    node.setStatus(StatusResponse.newBuilder().addSources(kea("kea1").addFeeders(feeder)).build());
+
+    assertThat(source("list").err())
+        .isEqualTo("source kea1: feeder ha is connected from 192.0.2.5 to node n2\n");
+    assertThat(source("list", "-o", "json").out()).contains("\"address\":\"192.0.2.5\"");
+  }
 }
