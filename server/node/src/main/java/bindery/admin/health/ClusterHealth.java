@@ -46,7 +46,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
         .map(ClusterHealth::problem)
         .forEach(parts::add);
 
-    boolean hasLeader = !status.leader().isEmpty();
+    boolean hasLeader = ReplicaHealthChecks.hasLeader(status);
     if (members.stream().noneMatch(member -> hasLeader ? isReady(member) : provesLeader(member))) {
       long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
       parts.add(

@@ -111,7 +111,11 @@ public final class NodeReporter implements AutoCloseable {
     long now = System.nanoTime();
     List<SourceReport> reports =
         feeders.update(
-            sources, sessions.poll(now), status.members(), !status.leader().isEmpty(), now);
+            sources,
+            sessions.poll(now),
+            status.members(),
+            ReplicaHealthChecks.hasLeader(status),
+            now);
     if (feeders.isCutOff(now)) {
       sessions.failOverLongRunning();
     }

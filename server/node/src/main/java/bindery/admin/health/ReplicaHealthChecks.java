@@ -33,8 +33,7 @@ public final class ReplicaHealthChecks {
   }
 
   private static HealthCheck quorum(ReplicaStatus status) {
-    List<MemberStatus> voters =
-        status.members().stream().filter(member -> !member.member().isLearner()).toList();
+    List<MemberStatus> voters = voters(status);
     long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
     String voterSummary =
         reachable
@@ -43,7 +42,7 @@ public final class ReplicaHealthChecks {
             + " seen in the last "
             + LAST_SEEN_MILLIS_MAX / 1_000
             + " s";
-    return status.leader().isEmpty()
+    return !hasLeader(status)
         ? HealthCheck.failed(
             CheckType.QUORUM,
             "no leader is known; "
@@ -53,6 +52,23 @@ public final class ReplicaHealthChecks {
                 + "); start the members that are down, and check the network between members")
         : HealthCheck.ok(
             CheckType.QUORUM, "the leader is " + status.leader() + "; " + voterSummary);
+  }
+
+  /**
+   * Returns true if this node knows a leader. Ratis can keep a node as the leader for minutes after
+   * it has lost its majority, and such a leader does not count.
+   */
+  public static boolean hasLeader(ReplicaStatus status) {
+    List<MemberStatus> voters = voters(status);
+    boolean hasLostMajority =
+        status.barrierAgeMillis() > BARRIER_AGE_MILLIS_MAX
+            && voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count()
+                < Quorum.of(voters.size());
+    return !status.leader().isEmpty() && !hasLostMajority;
+  }
+
+  private static List<MemberStatus> voters(ReplicaStatus status) {
+    return status.members().stream().filter(member -> !member.member().isLearner()).toList();
   }
 
   /** Returns true for this node, and for a member that it has heard from recently. */
@@ -131,7 +147,7 @@ public final class ReplicaHealthChecks {
 
   public static HealthCheck feed(
       ReplicaStatus status, StoreView view, List<SourceWarning> warnings) {
-    if (status.leader().isEmpty() && !view.sources().isEmpty()) {
+    if (!hasLeader(status) && !view.sources().isEmpty()) {
       return HealthCheck.warning(
           CheckType.FEED,
           "this node receives no updates without a leader, so the state of the sources is unknown");

@@ -120,7 +120,11 @@ public record SourceWarning(
         "Check the load of the nodes and of the feeder's host. A kea-ha feeder is also slow while"
             + " it waits for each commit (event=kea_commit_wait in its log)"),
     /** The first resync was incomplete, and no complete one has followed. */
-    PARTLY_FED("partly-fed", Missing.LEASES, "Fix the rejected leases, then run a full resync"),
+    PARTLY_FED(
+        "partly-fed",
+        Missing.LEASES,
+        "Fix any rejected leases, then run a full resync. After a restore, running feeders resync"
+            + " by themselves"),
     /** Two processes use one feeder name. The cluster cannot know which is the right one. */
     DUPLICATE_FEEDER(
         "duplicate-feeder",

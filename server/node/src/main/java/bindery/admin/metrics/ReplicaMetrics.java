@@ -33,7 +33,7 @@ public final class ReplicaMetrics {
     metrics.statusGauge(
         "raft_has_leader",
         "1 if this node knows a leader, otherwise 0.",
-        status -> status.leader().isEmpty() ? 0 : 1);
+        status -> ReplicaHealthChecks.hasLeader(status) ? 1 : 0);
     metrics.statusGauge(
         "raft_applied_index",
         "Last Raft log index that this node has applied (its revision).",

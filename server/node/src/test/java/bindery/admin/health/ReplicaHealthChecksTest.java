@@ -200,4 +200,13 @@ final class ReplicaHealthChecksTest {
     assertThat(advisoryCheck(CheckType.FEED, directory.resolve("c")).verdict())
         .isEqualTo(Verdict.OK);
   }
+
+  @Test
+  void quorum_leaderWithoutAMajority_failsOnceBarriersFailToo() {
+    lastSeenMillis = 10_001;
+    assertThat(check(CheckType.QUORUM).verdict()).isEqualTo(Verdict.OK);
+
+    barrierAge = 15_001;
+    assertThat(check(CheckType.QUORUM).verdict()).isEqualTo(Verdict.FAILED);
+  }
 }
