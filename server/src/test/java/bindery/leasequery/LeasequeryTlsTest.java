@@ -31,6 +31,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -139,6 +140,24 @@ final class LeasequeryTlsTest {
       }
 
       assertComplete(waiting.readAnswer(), 1);
+    }
+  }
+
+  @Test
+  void queries_shareABarrier_onlyIfTheirRecordArrivedBeforeIt() throws Exception {
+    try (RawRequestor requestor = connect(edge.client("edge-7", Role.VIEWER))) {
+      int before = fixture.barrierCount();
+      requestor.send(
+          IntStream.range(0, 100)
+              .mapToObj(id -> query(id, 4, "20010db8ffff" + "00".repeat(10), ""))
+              .collect(Collectors.joining()));
+      for (int i = 0; i < 100; i++) {
+        assertThat(requestor.read().statusText()).contains("no configured link");
+      }
+      assertThat(fixture.barrierCount() - before).isOne();
+
+      assertComplete(requestor.send(byLink(100)).readAnswer(), 100);
+      assertThat(fixture.barrierCount() - before).isEqualTo(2);
     }
   }
 

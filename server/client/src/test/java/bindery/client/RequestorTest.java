@@ -25,6 +25,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -277,6 +278,38 @@ final class RequestorTest {
             ExchangeObserver.NONE)) {
       assertThatThrownBy(() -> requestor.ask(List.of(query(7), query(7)).iterator(), recorder))
           .hasMessageContaining("two queries have the same transaction-id 7");
+    }
+  }
+
+  @Test
+  void pipelinePolicy_appliesAfterTheFirstReplyOfEachConnection() throws Exception {
+    ScriptedLeasequeryServer.Script script =
+        session -> {
+          LeaseQuery first = session.readQuery();
+          assertThat(session.isSilent()).isTrue();
+          session.send(reply(first));
+          List<LeaseQuery> pipelined = new ArrayList<>();
+          while (pipelined.size() < 199) {
+            pipelined.add(session.readQuery());
+          }
+          for (LeaseQuery query : pipelined) {
+            session.send(reply(query));
+          }
+        };
+    try (ScriptedLeasequeryServer server = ScriptedLeasequeryServer.start(script, script);
+        Requestor requestor =
+            new Requestor(
+                server.addresses(),
+                ClientOptions.DEFAULTS.withOutstandingMax(1),
+                RetryOptions.DEFAULTS.withAttempts(1),
+                ExchangeObserver.NONE,
+                (query, reply) -> 199)) {
+      for (int connection = 0; connection < 2; connection++) {
+        requestor.fetch(
+            IntStream.range(0, 200).mapToObj(i -> query(i)).iterator(), (query, time, data) -> {});
+        requestor.hangUp();
+      }
+      server.await();
     }
   }
 }
