@@ -7,9 +7,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,8 +50,14 @@ public final class AccessList {
     }
   }
 
+  private record Lookup(InetAddress requestor, Optional<RequestorRule> rule) {}
+
   private final List<Entry> entries;
+  private final Map<String, String> networksByPrefix = new HashMap<>();
   private final boolean isLoopbackOnly;
+
+  // Each query needs its rule several times, and a list can have an entry for every relay.
+  private volatile @Nullable Lookup lastLookup;
 
   /**
    * Creates the list.
@@ -67,7 +75,9 @@ public final class AccessList {
                 .toList();
     Set<String> seen = new HashSet<>();
     for (Entry entry : entries) {
-      if (!seen.add(entry.prefix.network())) {
+      String network = entry.prefix.network();
+      networksByPrefix.put(entry.rule.from(), network);
+      if (!seen.add(network)) {
         throw new IllegalArgumentException(
             entry.rule.from() + " is listed twice (expected one entry for each prefix)");
       }
@@ -135,6 +145,12 @@ public final class AccessList {
     return parse(prefix).network();
   }
 
+  /** Returns the {@link #network} of a rule, without parsing it if the rule is in this list. */
+  String networkOf(RequestorRule rule) {
+    String known = networksByPrefix.get(rule.from());
+    return known == null ? network(rule.from()) : known;
+  }
+
   /**
    * Returns true if an address is allowed, or the first and the last address of a prefix.
    *
@@ -152,7 +168,12 @@ public final class AccessList {
 
   /** Returns the rule for the address; empty if the address is not allowed. */
   Optional<RequestorRule> find(InetAddress requestor) {
-    return find(new InetSocketAddress(requestor, 0));
+    Lookup lookup = lastLookup;
+    if (lookup == null || !lookup.requestor().equals(requestor)) {
+      lookup = new Lookup(requestor, find(new InetSocketAddress(requestor, 0)));
+      lastLookup = lookup;
+    }
+    return lookup.rule();
   }
 
   Optional<RequestorRule> find(InetSocketAddress requestor) {

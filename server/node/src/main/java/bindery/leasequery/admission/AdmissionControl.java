@@ -69,7 +69,7 @@ public final class AdmissionControl {
   public SlotQueue.Ticket newTicket(
       InetAddress address, RequestorRule rule, Consumer<SlotQueue.Ticket> onGrant) {
     return new SlotQueue.Ticket(
-        address, AccessList.network(rule.from()), limits.maxConnections(rule), onGrant);
+        address, access.networkOf(rule), limits.maxConnections(rule), onGrant);
   }
 
   /**

@@ -21,7 +21,8 @@ import java.util.function.ToIntFunction;
 public final class RequestorQueryLimiter {
   private final LeasequeryStats stats;
 
-  @GuardedBy("this") private final Map<InetAddress, RequestorState> states = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<InetAddress, RequestorState> states = new HashMap<>();
 
   public interface Waiter {
     /** Called on any thread when this connection has been granted a permit. */
@@ -83,6 +84,9 @@ public final class RequestorQueryLimiter {
   }
 
   private List<Waiter> grantPermits(RequestorState state, int limit) {
+    if (state.waiting.isEmpty()) {
+      return List.of();
+    }
     int available = Math.max(0, limit - state.inFlight);
     List<Waiter> granted = state.waiting.stream().limit(available).toList();
     granted.forEach(connection -> dequeue(state, connection));
@@ -104,7 +108,8 @@ public final class RequestorQueryLimiter {
     }
   }
 
-  @GuardedBy("this") private void removeIfUnused(InetAddress requestor, RequestorState state) {
+  @GuardedBy("this")
+  private void removeIfUnused(InetAddress requestor, RequestorState state) {
     if (state.inFlight == 0 && state.waiting.isEmpty()) {
       states.remove(requestor);
     }
