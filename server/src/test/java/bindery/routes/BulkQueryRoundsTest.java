@@ -289,6 +289,26 @@ final class BulkQueryRoundsTest {
     }
   }
 
+  @Test
+  void relay_onAFallbackServer_returnsToTheNodes() throws IOException, InterruptedException {
+    AtomicBoolean hasQuorum = new AtomicBoolean();
+    RelayScope scope = new RelayScope(REQUESTOR, List.of(), List.of());
+    try (StubLeasequeryServer node =
+            StubLeasequeryServer.start(
+                query -> hasQuorum.get() ? onePrefix(query) : terminatedByNode(query));
+        StubLeasequeryServer fallback = StubLeasequeryServer.start(query -> List.of(reply(query)));
+        DelegationSync sync =
+            new DelegationSync(
+                RouteSamples.options(List.of(node.address(), fallback.address()), scope),
+                () -> HOST,
+                receiver,
+                System::nanoTime)) {
+      assertThat(sync.queryOnce().orElseThrow().answeredByFallback()).hasSize(3);
+      hasQuorum.set(true);
+      assertThat(sync.queryOnce().orElseThrow().baseTime()).hasValue(BASE_TIME);
+    }
+  }
+
   /** Polls twelve times, and returns the queries. */
   private static List<LeaseQuery> poll(int bindings) throws IOException, InterruptedException {
     Function<LeaseQuery, List<MessageBuilder>> answer =

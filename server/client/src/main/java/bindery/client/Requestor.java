@@ -283,6 +283,14 @@ public final class Requestor implements AutoCloseable {
     disconnect();
   }
 
+  /**
+   * Makes the next query start at the first server, not at the one that answered last. Only the
+   * querying thread may call this.
+   */
+  public void preferFirstServer() {
+    current = 0;
+  }
+
   private void disconnect() {
     LeasequeryClient open = connection;
     if (open != null) {

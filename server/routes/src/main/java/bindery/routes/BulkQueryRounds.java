@@ -144,6 +144,9 @@ final class BulkQueryRounds implements AutoCloseable {
       throws InterruptedException {
     Round round = new RoundRunner(subjects, since, receiver).run();
     requestor.hangUp();
+    if (!round.answeredByFallback().isEmpty()) {
+      requestor.preferFirstServer(); // return to the nodes as soon as they answer again
+    }
     return round;
   }
 
