@@ -10,20 +10,16 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.AnswerClocks;
-import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
-import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
-import bindery.store.row.LeaseRecord;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -218,41 +214,6 @@ public final class BindingSearch {
       }
     }
     return count;
-  }
-
-  /**
-   * Holds the result of {@link #countLiveLeases}.
-   *
-   * @param isPartial true if counting reached its limit, so that there may be more
-   * @param example the first of the leases
-   */
-  public record LiveLeases(long count, boolean isPartial, Optional<LeaseKey> example) {}
-
-  /**
-   * Counts the live leases that leasequery returns for one link. Reads only that link's bindings,
-   * and at most {@code rowsMax} of them.
-   *
-   * @param link a link id, or 0 for the leases without a link
-   * @param now cluster time, in seconds since 2000
-   */
-  public LiveLeases countLiveLeases(int link, long now, long rowsMax) {
-    long count = 0;
-    LeaseKey example = null;
-    try (RangeScan scan = openRange(ColumnFamily.BINDING, Keys.link(link))) {
-      boolean hasRow = scan.next();
-      for (long rows = 0; hasRow && rows < rowsMax; rows++, hasRow = scan.next()) {
-        onRow.run();
-        BindingKey key = BindingKey.parse(scan.copyKey(), 0);
-        BindingRecord binding = clocks.toClusterTime(BindingCodec.decode(key, scan.copyValue()));
-        for (LeaseRecord lease : binding.leases().values()) {
-          if (lease.isLive(now) && !key.isRegistered()) {
-            example = example == null ? lease.key() : example;
-            count++;
-          }
-        }
-      }
-      return new LiveLeases(count, hasRow, Optional.ofNullable(example));
-    }
   }
 
   private boolean visitIndex(

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
-import bindery.model.LeaseKey;
 import bindery.store.RocksDbFixture;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
@@ -12,7 +11,6 @@ import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -67,29 +65,6 @@ final class BindingCensusTest {
         assertThat(counted.isPartial()).isFalse();
         assertThat(counted.byLink()).isEqualTo(Map.of(a, 2L, b, 2L, 0, 1L));
         assertThat(counted.byRelay()).isEqualTo(Map.of(StoreSamples.RELAY, 2L, OTHER_RELAY, 2L));
-      }
-    }
-  }
-
-  @Test
-  void countLiveLeases_readsOneLinkUpToTheLimit() {
-    try (ApplyFixture store = new ApplyFixture(temp)) {
-      int link = store.addLink("a", "2001:db8:a::/64");
-      ApplyFixture.Feed feed = store.feed("kea", "f");
-      LeaseKey expired = StoreSamples.address("2001:db8:b::9");
-      feed.send(exchange(1, 1, "2001:db8:a::1").put(StoreSamples.prefix("3fff::/56")));
-      feed.send(exchange(2, 1, "2001:db8:b::2").put(expired, 1, 1));
-      feed.send(exchange(3, 1, "2001:db8:b::3"));
-
-      try (StoreView view = store.view()) {
-        BindingSearch search = view.search(() -> {});
-        long now = view.clusterTime().second();
-        Optional<LeaseKey> first = Optional.of(StoreSamples.address("2001:db8:b::2"));
-        assertThat(search.countLiveLeases(link, now, ALL).count()).isEqualTo(2);
-        assertThat(search.countLiveLeases(0, now, 2))
-            .isEqualTo(new BindingSearch.LiveLeases(2, false, first));
-        assertThat(search.countLiveLeases(0, now, 1))
-            .isEqualTo(new BindingSearch.LiveLeases(1, true, first));
       }
     }
   }
