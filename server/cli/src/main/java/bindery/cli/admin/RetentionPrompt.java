@@ -59,7 +59,7 @@ record RetentionPrompt(PromptContext context) {
       return (count.getTruncated() ? "more than " : "")
           + Plural.of(count.getRecords(), "history record");
     } catch (ApiException e) {
-      return "all older history (not counted: " + e.getMessage() + ")";
+      return "all older history, which this node cannot count";
     }
   }
 }
