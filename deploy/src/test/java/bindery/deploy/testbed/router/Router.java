@@ -60,7 +60,7 @@ public final class Router {
     return router;
   }
 
-  /** Creates customer-facing interfaces, such as {@code port1}, in the test's network namespace. */
+  /** Creates customer-facing interfaces, such as port1, in the test's network namespace. */
   public static void createPorts(List<Integer> ports) {
     for (int port : ports) {
       SystemCommands.run("ip link add port%1$d up type veth peer name wire%1$d".formatted(port));
