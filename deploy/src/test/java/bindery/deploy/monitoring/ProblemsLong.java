@@ -68,7 +68,7 @@ final class ProblemsLong {
             .set(REQUESTORS, List.of(ROUTER))
             // The faulty feeders do not reconnect after an election.
             .set("raft.election-timeout", "5s");
-    pager = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+    pager = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     pager.createContext(
         "/",
         exchange -> {
