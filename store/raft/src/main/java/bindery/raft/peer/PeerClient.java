@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ListenableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
@@ -66,8 +65,8 @@ public final class PeerClient implements AutoCloseable {
   private final AtomicInteger connectingTimeouts = new AtomicInteger();
   // Overlapping heartbeats share a round and count as one.
   private final AtomicInteger round = new AtomicInteger();
-  private final AtomicReference<Context.CancellableContext> proposalScope =
-      new AtomicReference<>(Context.ROOT.withCancellation());
+  private volatile int lastProposalReplyRound;
+  private volatile Context.CancellableContext proposalScope = Context.ROOT.withCancellation();
 
   public PeerClient(String address, PeerSecurity security) {
     this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT);
@@ -124,10 +123,17 @@ public final class PeerClient implements AutoCloseable {
             ? connectedTimeouts.incrementAndGet() % CONNECTED_TIMEOUTS_MAX == 0
             : connectingTimeouts.incrementAndGet() % CONNECTING_TIMEOUTS_MAX == 0)) {
       channel.enterIdle();
-      // Proposals would stay on the old connection. Their sender retries them on a new stream.
-      proposalScope
-          .getAndSet(Context.ROOT.withCancellation())
-          .cancel(new TimeoutException("the member does not answer heartbeats"));
+      cancelUnansweredProposals();
+    }
+  }
+
+  // Proposals stay on the old connection. That is right if it is only slow, and the heartbeats have
+  // timed out behind them. Otherwise their sender must retry them on a new stream.
+  private void cancelUnansweredProposals() {
+    if (round.get() - lastProposalReplyRound >= CONNECTED_TIMEOUTS_MAX) {
+      Context.CancellableContext old = proposalScope;
+      proposalScope = Context.ROOT.withCancellation();
+      old.cancel(new TimeoutException("the member does not answer heartbeats"));
     }
   }
 
@@ -135,14 +141,12 @@ public final class PeerClient implements AutoCloseable {
   public void propose(ClientResponseObserver<ProposeRequest, ProposeReply> observer) {
     channel.resetConnectBackoff();
     CallOptions options = CallOptions.DEFAULT.withStreamTracerFactory(new ProposalReplyTracer());
-    proposalScope
-        .get()
-        .run(
-            () -> {
-              var unused =
-                  ClientCalls.asyncBidiStreamingCall(
-                      channel.newCall(PeerMethods.PROPOSE, options), observer);
-            });
+    proposalScope.run(
+        () -> {
+          var unused =
+              ClientCalls.asyncBidiStreamingCall(
+                  channel.newCall(PeerMethods.PROPOSE, options), observer);
+        });
   }
 
   CompletableFuture<LastQueriesReply> lastQueries(Duration timeout) {
@@ -243,10 +247,7 @@ public final class PeerClient implements AutoCloseable {
     channel.shutdownNow();
   }
 
-  /**
-   * Counts the reply to a proposal as proof that the connection works. On a slow line, heartbeats
-   * time out behind the proposals.
-   */
+  /** Records when the member last replied to a proposal. */
   private final class ProposalReplyTracer extends ClientStreamTracer.Factory {
     @Override
     public ClientStreamTracer newClientStreamTracer(
@@ -254,7 +255,7 @@ public final class PeerClient implements AutoCloseable {
       return new ClientStreamTracer() {
         @Override
         public void inboundMessage(int sequence) {
-          connectedTimeouts.set(0);
+          lastProposalReplyRound = round.get();
         }
       };
     }
