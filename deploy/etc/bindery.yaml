@@ -25,8 +25,8 @@
 #members: { n1: "10.0.0.1:5471", n2: "10.0.0.2:5471", n3: "10.0.0.3:5471" }
 
 # With an empty data directory, waits to be added to a running cluster (bindery member add or
-# replace) instead of bootstrapping a new one. members must list that cluster's members and this
-# node.
+# replace) instead of bootstrapping a new one. The members option must list that cluster's members
+# and this node.
 #join: false
 
 # Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who can reach
@@ -73,8 +73,8 @@ raft:
   #snapshot-interval: 5m
 
   # Number of recent entries that the Raft log keeps, so that a member that was down briefly can
-  # catch up without a checkpoint. Their total size is limited to this number times 128KiB (times
-  # 8KiB at startup).
+  # catch up without a checkpoint. Their total size is limited to this number times 128KiB, or at
+  # startup to this number times 8KiB.
   #kept-entries: 2000
 
   # Minimum free disk space for the data directory. Below it, the node warns and leads only if no
@@ -87,8 +87,8 @@ api:
   #listen: "127.0.0.1:5470"
 
 http:
-  # HTTP address for the status page (/), health checks (/livez, /readyz?verbose) and Prometheus
-  # metrics (/metrics).
+  # HTTP address for the console (/), health checks (/livez, /queryz, /readyz?verbose) and
+  # Prometheus metrics (/metrics).
   #listen: "127.0.0.1:5472"
 
 leasequery:

@@ -304,7 +304,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
 
   @Command(
       name = "client",
-      description = "Lists the bindings of a client, one per link.",
+      description = "Lists the bindings of a client, one for each link and access line.",
       footer = {"", "Example: bindery query client 0003000102005e20000b --relay-data"})
   static final class ByClient extends LinkScoped {
     @Parameters(

@@ -57,8 +57,8 @@ public final class NodeSettings {
           SettingType.BOOLEAN,
           "false",
           "With an empty data directory, waits to be added to a running cluster (bindery member add"
-              + " or replace) instead of bootstrapping a new one. members must list that cluster's"
-              + " members and this node.");
+              + " or replace) instead of bootstrapping a new one. The members option must list that"
+              + " cluster's members and this node.");
 
   public static final Setting<Boolean> INSECURE =
       GROUP.of(
@@ -109,7 +109,7 @@ public final class NodeSettings {
           "2000",
           "Number of recent entries that the Raft log keeps, so that a member that was down briefly"
               + " can catch up without a checkpoint. Their total size is limited to this number"
-              + " times 128KiB (times 8KiB at startup).");
+              + " times 128KiB, or at startup to this number times 8KiB.");
 
   public static final Setting<Long> RAFT_FREE_SPACE_MIN =
       GROUP.of(
@@ -132,7 +132,7 @@ public final class NodeSettings {
           "http.listen",
           SettingType.LISTEN_ADDRESS,
           "127.0.0.1:5472",
-          "HTTP address for the status page (/), health checks (/livez, /readyz?verbose) and"
+          "HTTP address for the console (/), health checks (/livez, /queryz, /readyz?verbose) and"
               + " Prometheus metrics (/metrics).");
 
   public static final Setting<LogFormat> LOG_FORMAT =
