@@ -309,6 +309,29 @@ final class BulkQueryRoundsTest {
     }
   }
 
+  @Test
+  void unknownLink_whileOneNodeLags_isNotRetriedWithoutBaseTime()
+      throws IOException, InterruptedException {
+    RelayScope scope = new RelayScope(REQUESTOR, List.of(), List.of());
+    try (StubLeasequeryServer healthy =
+            StubLeasequeryServer.start(
+                query ->
+                    query.linkAddress().toString().contains(":ff:")
+                        ? List.of(refusal(query, 9).option(100, options().uint32(BASE_TIME)))
+                        : onePrefix(query));
+        StubLeasequeryServer lagging =
+            StubLeasequeryServer.start(BulkQueryRoundsTest::terminatedByNode);
+        DelegationSync sync =
+            new DelegationSync(
+                RouteSamples.options(List.of(healthy.address(), lagging.address()), scope),
+                () -> HOST,
+                receiver,
+                System::nanoTime)) {
+      assertThat(sync.queryOnce().orElseThrow().answered).hasSize(2);
+      assertThat(lagging.receivedQueries()).hasSize(1);
+    }
+  }
+
   /** Polls twelve times, and returns the queries. */
   private static List<LeaseQuery> poll(int bindings) throws IOException, InterruptedException {
     Function<LeaseQuery, List<MessageBuilder>> answer =

@@ -189,11 +189,17 @@ final class BulkQueryRounds implements AutoCloseable {
         subjects.add(waiting.remove());
       }
       long terminations = nodes.terminations();
+      long otherReplies = nodes.otherReplies();
       int waitingBefore = waiting.size();
       query(subjects);
       Optional<QuerySubject> failed =
           subjects.stream().filter(round.failed::containsKey).findFirst();
-      if (failed.isPresent() && wantsBaseTime && nodes.terminations() > terminations) {
+      // For example, one node lags, and the others answer NotConfigured to the same query.
+      boolean canClusterWrite = subjects.size() == 1 && nodes.otherReplies() > otherReplies;
+      if (failed.isPresent()
+          && wantsBaseTime
+          && nodes.terminations() > terminations
+          && !canClusterWrite) {
         retryWithoutBaseTime(failed.get());
       }
       return failed.isEmpty() && waiting.size() == waitingBefore;

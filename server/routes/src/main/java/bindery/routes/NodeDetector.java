@@ -19,6 +19,7 @@ final class NodeDetector implements PipelinePolicy {
   private @Nullable Duid clusterId;
   private boolean isLastReplyFromNode;
   private long terminations;
+  private long otherReplies;
 
   @Override
   public int outstandingMax(LeaseQuery query, ServerMessage.Reply reply) {
@@ -34,6 +35,7 @@ final class NodeDetector implements PipelinePolicy {
       terminations++;
       return 1; // the node reads no further query on this connection
     }
+    otherReplies++;
     return Requestor.BATCH_MAX;
   }
 
@@ -44,5 +46,10 @@ final class NodeDetector implements PipelinePolicy {
   /** Returns how many queries nodes have refused with QueryTerminated. */
   long terminations() {
     return terminations;
+  }
+
+  /** Returns how many other replies nodes have sent. */
+  long otherReplies() {
+    return otherReplies;
   }
 }
