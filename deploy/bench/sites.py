@@ -4,6 +4,7 @@ import contextlib
 import ctypes
 import json
 import os
+import signal
 import statistics
 import subprocess
 import sys
@@ -25,7 +26,7 @@ ROUND_SECONDS_MAX = 60
 CLONE_NEWNET = 0x40000000
 
 SECONDS, ROUTES = "seconds of the first round", "percent of routes missing after it"
-FIRST_ENTRIES, POLL_ENTRIES = "log entries of the first round", "log entries until the end of the next poll"
+FIRST_ENTRIES, POLL_ENTRIES = "log entries of the first round", "log entries until the end of the next round"
 BARRIERS, MILLIS = f"barriers for {PIPELINED} pipelined queries", f"ms for {PIPELINED} pipelined queries"
 ALONE, BESIDE = "ms for one query", "ms for one query beside a full pipeline"
 GOALS = {SECONDS: 15, ROUTES: 0, FIRST_ENTRIES: 50, POLL_ENTRIES: 50, BARRIERS: 3}
@@ -96,7 +97,7 @@ class Loads:
         return float(self.cluster.metrics(self.follower, f"bindery_{name}"))
 
     def routes(self) -> Figure:
-        """Starts a router with a port on each link, and measures its first round and its next poll."""
+        """Starts a router with a port on each link, and measures its first two rounds."""
         ip(line for link in range(self.links) for line in (
             f"link add port{link} type veth peer name client{link}",
             *(f"link set {side}{link} {change}" for change in ("addrgenmode none", "up") for side in ("port", "client")),
@@ -111,6 +112,8 @@ class Loads:
                 index, answered = self.metric("raft_committed_index"), self.metric("leasequery_queries_total")
                 installed = subprocess.check_output(["ip", "-6", "route", "show", "proto", "154"], timeout=60).count(b"\n")
                 figure |= {ROUTES: 100 * (1 - installed / self.links), FIRST_ENTRIES: index - first_index}
+                # `bindery dev` offers subscriptions, so the router would not poll by itself.
+                router.send_signal(signal.SIGHUP)
                 if is_complete and wait_until(
                         lambda: self.metric("leasequery_queries_total") >= answered + self.links, ROUND_SECONDS_MAX, 1):
                     figure[POLL_ENTRIES] = self.metric("raft_committed_index") - index
