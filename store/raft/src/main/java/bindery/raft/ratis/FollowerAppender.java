@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Sends the leader's log, heartbeats and commit index to one follower, on a thread of its own.
  *
  * <p>Entries are sent only if the {@link AppendWindow} has room and the connection accepts data.
- * Ratis would wait for the connection and send no heartbeats meanwhile, so a slow line would cause
+ * Ratis would wait for the connection and send no heartbeats meanwhile, so a slow line could cause
  * elections.
  */
 final class FollowerAppender extends GrpcLogAppender {
