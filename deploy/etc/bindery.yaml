@@ -184,8 +184,8 @@ leasequery:
   # queries wait.
   #max-queries-per-requestor: 16
 
-  # Closes a connection after this many consecutive empty replies, to hinder guessing. Refusals do
-  # not count. Relays that send one query per interface need a high limit.
+  # Closes a connection after this many consecutive empty replies, to hinder guessing of addresses
+  # and IDs. Refusals do not count. Relays that send one query per interface need a high limit.
   #max-empty-replies: unlimited
 
   # Who may use active leasequery (RFC 7653) to stay connected and receive each change. none:
@@ -202,8 +202,8 @@ leasequery:
   #starttls: false
 
   # Addresses or prefixes that may send queries; the longest matching prefix applies. If unset, only
-  # this host may query; if set, this host must be listed too. Besides from, an entry may set
-  # query-types (1..5), links (names), relay-ids (allows only queries for these), hidden-options
+  # this host may query; if set, this host must be listed too. Besides the key "from", an entry may
+  # set query-types (1..5), links (names), relay-ids (allows only queries for these), hidden-options
   # (option codes to omit), always-send (option codes to send even if not requested), server-ids
   # (DUIDs of other servers that queries may name), max-connections, max-queries, data-timeout and
   # active (false denies active leasequery). Changes to this list in the file apply within seconds,
@@ -218,9 +218,9 @@ leasequery:
   # No default; an example:
   #proxies: [ "2001:db8:ff::1" ]
 
-  # How long a stopping node keeps serving after /readyz starts to fail, so that load balancers can
-  # notice. Running answers then get up to 15s to finish. With 0s, they get QueryTerminated at once.
-  # If unset, 5s if leasequery.proxies is set, and otherwise 0s.
+  # How long a stopping node keeps serving after /queryz and /readyz start to fail, so that load
+  # balancers can notice. Running answers then get up to 15s to finish. With 0s, they get
+  # QueryTerminated at once. If unset, 5s if leasequery.proxies is set, and otherwise 0s.
   # No default; an example:
   #stop-delay: 5s
 

@@ -202,9 +202,9 @@ public final class LeasequerySettings {
           "leasequery.max-empty-replies",
           SettingType.COUNT_OR_UNLIMITED,
           "unlimited",
-          "Closes a connection after this many consecutive empty replies, to hinder guessing."
-              + " Refusals do not count. Relays that send one query per interface need a high"
-              + " limit.");
+          "Closes a connection after this many consecutive empty replies, to hinder guessing of"
+              + " addresses and IDs. Refusals do not count. Relays that send one query per"
+              + " interface need a high limit.");
 
   public static final Setting<ActiveQueryOptions.Offer> ACTIVE =
       GROUP.of(
@@ -238,7 +238,7 @@ public final class LeasequerySettings {
           "[ \"::1\", \"127.0.0.1\", { from: \"2001:db8:ff::1\", query-types: [ 3 ] } ]",
           "Addresses or prefixes that may send queries; the longest matching prefix applies. If"
               + " unset, only this host may query; if set, this host must be listed too. Besides"
-              + " from, an entry may set query-types (1.."
+              + " the key \"from\", an entry may set query-types (1.."
               + QueryType.Assigned.CODE_MAX
               + "), links (names), relay-ids (allows only queries for these), hidden-options"
               + " (option codes to omit), always-send (option codes to send even if not"
@@ -263,8 +263,8 @@ public final class LeasequerySettings {
           "leasequery.stop-delay",
           SettingType.delay(PlannedStop.DELAY_MAX.toSeconds() + "s"),
           "5s",
-          "How long a stopping node keeps serving after /readyz starts to fail, so that load"
-              + " balancers can notice. Running answers then get up to "
+          "How long a stopping node keeps serving after /queryz and /readyz start to fail, so that"
+              + " load balancers can notice. Running answers then get up to "
               + PlannedStop.FINISH_TIMEOUT.toSeconds()
               + "s to finish. With 0s, they get QueryTerminated at once. If unset, "
               + PlannedStop.PROXY_DELAY.toSeconds()
