@@ -2,6 +2,7 @@ package bindery.deploy.outage;
 
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.Customers;
+import bindery.deploy.testbed.client.DhcpClient;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaSubnet;
@@ -25,17 +26,18 @@ final class SharedNetworkFallbackIT {
 
   private static void scenario(Testbed testbed) throws Exception {
     KeaSubnet small = KeaSubnet.numbered(1).prefixes("3fff:1::/52", 56); // 16 prefixes
-    KeaSubnet overflow = KeaSubnet.numbered(3).prefixes("3fff:3::/48", 56);
+    small.reserve(DhcpClient.numberedDuid(18), "3fff:1:1::/56");
+    KeaSubnet overflow = KeaSubnet.numbered(2).prefixes("3fff:2::/48", 56);
     KeaConfig config = new KeaConfig(KeaVersion.SID).sharedNetwork("town", small, overflow);
-    config.subnets(KeaSubnet.numbered(2).prefixes("3fff:2::/48", 56)).leasequeryHook();
     Cluster cluster = Haproxy.allowAt(testbed.addCluster(1));
-    Customers customers = new Customers(testbed.start(config)).connect(17, /* port= */ 1);
+    Customers customers = new Customers(testbed.start(config.leasequeryHook()));
+    customers.connect(17, /* port= */ 1);
     testbed.startFeeder("kea-csv").awaitLog("resynced");
-    Router router = Router.boot(testbed, new Haproxy(testbed).address(), List.of(1, 2));
+    Router router = Router.boot(testbed, new Haproxy(testbed).address(), List.of(1));
     router.awaitRoutesTo(customers);
 
     cluster.node(1).kill();
-    customers.connect(1, /* port= */ 2); // only Kea can report this customer
+    customers.connect(1, /* port= */ 1); // the 18th route shows that Kea has answered
     router.awaitRoutesTo(customers);
   }
 }
