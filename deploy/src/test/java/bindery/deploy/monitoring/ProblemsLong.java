@@ -152,7 +152,13 @@ final class ProblemsLong {
   }
 
   private void assertShown(BrowserTab tab, List<String> names) {
-    String health = program.run("health", "--server", cluster.node(1).apiAddress()).err();
+    // On a busy machine, the command can time out before it has connected.
+    String health =
+        await()
+            .atMost(Cluster.TIMEOUT)
+            .until(
+                () -> program.run("health", "--server", cluster.node(1).apiAddress()).err(),
+                text -> text.contains("node n1: "));
     for (String name : names) {
       assertThat(health).contains("[" + name + ", can cost routes]");
       tab.awaitTrue(
