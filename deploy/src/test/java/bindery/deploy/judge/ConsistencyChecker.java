@@ -38,15 +38,12 @@ public final class ConsistencyChecker {
   private final int groups;
 
   // By feeder and group. Version 0 means that nothing was sent.
-  @GuardedBy("this")
-  private final long[][] sent;
+  @GuardedBy("this") private final long[][] sent;
 
   // The minimum version that every later answer must show.
-  @GuardedBy("this")
-  private final long[][] confirmed;
+  @GuardedBy("this") private final long[][] confirmed;
 
-  @GuardedBy("this")
-  private final Map<GroupVersion, Map<Integer, Long>> batches = new HashMap<>();
+  @GuardedBy("this") private final Map<GroupVersion, Map<Integer, Long>> batches = new HashMap<>();
 
   private record GroupVersion(int feeder, int group, long version) {}
 
@@ -95,8 +92,7 @@ public final class ConsistencyChecker {
     batch.forEach((group, version) -> raise(feeder, group, version));
   }
 
-  @GuardedBy("this")
-  private void raise(int feeder, int group, long version) {
+  @GuardedBy("this") private void raise(int feeder, int group, long version) {
     // No answer may show these versions any more, so their batches are not needed.
     for (long old = confirmed[feeder][group]; old < version; old++) {
       batches.remove(new GroupVersion(feeder, group, old));
@@ -146,8 +142,7 @@ public final class ConsistencyChecker {
     return (min + ENDED_EVERY - 1) / ENDED_EVERY * ENDED_EVERY <= max;
   }
 
-  @GuardedBy("this")
-  private void checkBatch(
+  @GuardedBy("this") private void checkBatch(
       int feeder,
       int group,
       long version,

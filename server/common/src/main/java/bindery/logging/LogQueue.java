@@ -30,29 +30,21 @@ final class LogQueue {
 
   private final long capacityBytes;
 
-  @GuardedBy("this")
-  private final Deque<Line> queries = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Line> queries = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private final Deque<Line> others = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Line> others = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long usedBytes;
+  @GuardedBy("this") private long usedBytes;
 
-  @GuardedBy("this")
-  private long lastAdded;
+  @GuardedBy("this") private long lastAdded;
 
-  @GuardedBy("this")
-  private long lastFinished;
+  @GuardedBy("this") private long lastFinished;
 
-  @GuardedBy("this")
-  private long droppedQueries;
+  @GuardedBy("this") private long droppedQueries;
 
-  @GuardedBy("this")
-  private long droppedOthers;
+  @GuardedBy("this") private long droppedOthers;
 
-  @GuardedBy("this")
-  private boolean isWriterIdle;
+  @GuardedBy("this") private boolean isWriterIdle;
 
   private static final class Line {
     final long number;

@@ -33,24 +33,18 @@ public final class FeederNameGuard {
   private final String feeder;
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
-  private long instance = newInstance();
+  @GuardedBy("this") private long instance = newInstance();
 
   // Null while the name is this feeder's.
-  @GuardedBy("this")
-  private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
+  @GuardedBy("this") private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
 
-  @GuardedBy("this")
-  private long storedEpoch;
+  @GuardedBy("this") private long storedEpoch;
 
-  @GuardedBy("this")
-  private boolean hasTakenOver;
+  @GuardedBy("this") private boolean hasTakenOver;
 
-  @GuardedBy("this")
-  private boolean isUnsupported;
+  @GuardedBy("this") private boolean isUnsupported;
 
-  @GuardedBy("this")
-  private boolean wasRefused;
+  @GuardedBy("this") private boolean wasRefused;
 
   public FeederNameGuard(
       FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {

@@ -74,38 +74,27 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final LineLimit warningLogLimit =
       new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
 
-  @GuardedBy("this")
-  private State state = State.NEW;
+  @GuardedBy("this") private State state = State.NEW;
 
-  @GuardedBy("this")
-  private @Nullable SessionQueue queue;
+  @GuardedBy("this") private @Nullable SessionQueue queue;
 
-  @GuardedBy("this")
-  private @Nullable SessionActivity activity;
+  @GuardedBy("this") private @Nullable SessionActivity activity;
 
-  @GuardedBy("this")
-  private @Nullable UnchangedFilter unchangedFilter;
+  @GuardedBy("this") private @Nullable UnchangedFilter unchangedFilter;
 
-  @GuardedBy("this")
-  private long nextSequence;
+  @GuardedBy("this") private long nextSequence;
 
-  @GuardedBy("this")
-  private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
+  @GuardedBy("this") private StreamPriorityTracker priorityTracker = new StreamPriorityTracker(false);
 
-  @GuardedBy("this")
-  private final Deque<PendingBatch> pending = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingBatch> pending = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long pendingBytes;
+  @GuardedBy("this") private long pendingBytes;
 
-  @GuardedBy("this")
-  private boolean isMessageRequested; // a message was requested and has not arrived
+  @GuardedBy("this") private boolean isMessageRequested; // a message was requested and has not arrived
 
-  @GuardedBy("this")
-  private boolean isWaitingForBudget;
+  @GuardedBy("this") private boolean isWaitingForBudget;
 
-  @GuardedBy("this")
-  private boolean halfClosed;
+  @GuardedBy("this") private boolean halfClosed;
 
   /** Creates the handler of a new stream, which calls {@code onClose} exactly once. */
   FeedSession(
@@ -466,8 +455,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     }
   }
 
-  @GuardedBy("this")
-  private void completeIfDone() {
+  @GuardedBy("this") private void completeIfDone() {
     if (halfClosed && state == State.OPEN && pending.isEmpty()) {
       close(Status.OK);
     }

@@ -1,8 +1,8 @@
 package bindery.lookup;
 
+import bindery.grpc.AuditFields;
 import bindery.logging.ProcessLog;
 import bindery.model.LineLimit;
-import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import java.time.Duration;
@@ -110,9 +110,7 @@ public final class LookupAudit {
     return time.isEmpty() ? "" : " " + name + " " + IdentifierText.strip(time);
   }
 
-  // The caller's text must not be able to forge fields or lines.
   private static String quote(String text) {
-    String shortened = IdentifierText.shorten(text);
-    return '"' + VisibleText.of(shortened.replace("\\", "\\\\").replace("\"", "\\\"")) + '"';
+    return AuditFields.quote(IdentifierText.shorten(text));
   }
 }

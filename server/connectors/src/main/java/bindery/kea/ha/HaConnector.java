@@ -83,8 +83,7 @@ public final class HaConnector implements AutoCloseable {
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,

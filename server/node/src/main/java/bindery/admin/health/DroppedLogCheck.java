@@ -9,11 +9,9 @@ import java.util.Optional;
 public final class DroppedLogCheck {
   private static final Duration WARNING_TIME = Duration.ofMinutes(15);
 
-  @GuardedBy("this")
-  private long lines;
+  @GuardedBy("this") private long lines;
 
-  @GuardedBy("this")
-  private long changedNanos;
+  @GuardedBy("this") private long changedNanos;
 
   /** Takes the number of lines dropped since the start, and the monotonic time. */
   public synchronized Optional<HealthCheck> run(long droppedLines, long nowNanos) {

@@ -27,29 +27,21 @@ final class LinkChangePipeline {
   private final List<Command> changes;
   private final StreamObserver<ChangeLinksResponse> response;
 
-  @GuardedBy("this")
-  private final PriorityQueue<Integer> retries = new PriorityQueue<>();
+  @GuardedBy("this") private final PriorityQueue<Integer> retries = new PriorityQueue<>();
 
-  @GuardedBy("this")
-  private final ChangeLinksResponse.Builder summary = ChangeLinksResponse.newBuilder();
+  @GuardedBy("this") private final ChangeLinksResponse.Builder summary = ChangeLinksResponse.newBuilder();
 
-  @GuardedBy("this")
-  private int next;
+  @GuardedBy("this") private int next;
 
-  @GuardedBy("this")
-  private int inFlight;
+  @GuardedBy("this") private int inFlight;
 
-  @GuardedBy("this")
-  private int appliedCount;
+  @GuardedBy("this") private int appliedCount;
 
-  @GuardedBy("this")
-  private boolean isSequential;
+  @GuardedBy("this") private boolean isSequential;
 
-  @GuardedBy("this")
-  private boolean isFinished;
+  @GuardedBy("this") private boolean isFinished;
 
-  @GuardedBy("this")
-  private @Nullable Status failure;
+  @GuardedBy("this") private @Nullable Status failure;
 
   LinkChangePipeline(
       Proposer proposer, List<Command> changes, StreamObserver<ChangeLinksResponse> response) {

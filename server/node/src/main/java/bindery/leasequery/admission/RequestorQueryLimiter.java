@@ -21,8 +21,7 @@ import java.util.function.ToIntFunction;
 public final class RequestorQueryLimiter {
   private final LeasequeryStats stats;
 
-  @GuardedBy("this")
-  private final Map<InetAddress, RequestorState> states = new HashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, RequestorState> states = new HashMap<>();
 
   public interface Waiter {
     /** Called on any thread when this connection has been granted a permit. */
@@ -108,8 +107,7 @@ public final class RequestorQueryLimiter {
     }
   }
 
-  @GuardedBy("this")
-  private void removeIfUnused(InetAddress requestor, RequestorState state) {
+  @GuardedBy("this") private void removeIfUnused(InetAddress requestor, RequestorState state) {
     if (state.inFlight == 0 && state.waiting.isEmpty()) {
       states.remove(requestor);
     }

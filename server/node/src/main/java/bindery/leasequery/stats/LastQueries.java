@@ -25,12 +25,10 @@ public final class LastQueries {
     }
   }
 
-  @GuardedBy("this")
-  private final Map<InetAddress, Entry> oldestFirst = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Entry> oldestFirst = new LinkedHashMap<>();
 
   // Separate, so that a scan cannot displace the listed requestors.
-  @GuardedBy("this")
-  private final Map<InetAddress, Long> unlistedMillis = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<InetAddress, Long> unlistedMillis = new LinkedHashMap<>();
 
   /**
    * Records a query, which is formatted only if it is ever listed.

@@ -67,34 +67,25 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final ScheduledThreadPoolExecutor timer =
       new ScheduledThreadPoolExecutor(1, new DaemonThreads("kea-ha-timer"));
 
-  @GuardedBy("this")
-  private @Nullable FeedStream stream;
+  @GuardedBy("this") private @Nullable FeedStream stream;
 
-  @GuardedBy("this")
-  private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this")
-  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this")
-  private long generation;
+  @GuardedBy("this") private long generation;
 
-  @GuardedBy("this")
-  private int syncItemsInFlight;
+  @GuardedBy("this") private int syncItemsInFlight;
 
-  @GuardedBy("this")
-  private boolean isLagging;
+  @GuardedBy("this") private boolean isLagging;
 
-  @GuardedBy("this")
-  private long laggingThrough;
+  @GuardedBy("this") private long laggingThrough;
 
-  @GuardedBy("this")
-  private long revision;
+  @GuardedBy("this") private long revision;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   // Accessed only by the stream thread.
   private long epoch;
@@ -187,22 +178,19 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this")
-  private void markUnacknowledged(Duration timeout) {
+  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
     markLagging(
         "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
-  @GuardedBy("this")
-  private void markLagging(String reason) {
+  @GuardedBy("this") private void markLagging(String reason) {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
   }
 
-  @GuardedBy("this")
-  private long queueAgeMillis() {
+  @GuardedBy("this") private long queueAgeMillis() {
     return stream == null ? 0 : stream.oldestAgeMillis();
   }
 
@@ -212,8 +200,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this")
-  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -297,8 +284,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this")
-  private void sendProbes() {
+  @GuardedBy("this") private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -310,8 +296,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation");
