@@ -202,7 +202,7 @@
         <configuration>
           <argLine>@{argLine} ${jdk.options} ${short-lived.options}</argLine>
           <forkCount>${it.forkCount}</forkCount>
-          <!-- The long tests, in sub-packages, run first, so that all forks finish at about the same time. -->
+          <!-- The short tests of the package "distribution" run last, so that all forks finish at about the same time. -->
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <bindery.package>${project.build.directory}/bindery-${project.version}.tar.gz</bindery.package>

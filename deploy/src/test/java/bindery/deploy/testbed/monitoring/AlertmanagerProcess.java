@@ -3,7 +3,7 @@ package bindery.deploy.testbed.monitoring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.FreePorts;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.process.RestartableProcess;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -31,7 +31,7 @@ public final class AlertmanagerProcess implements AutoCloseable {
 
   /** Starts Alertmanager without waiting for it. */
   public AlertmanagerProcess(Path directory, Path config) throws IOException {
-    address = FreePorts.nextAddress();
+    address = "127.0.0.1:" + (Ports.freeBase() + 1);
     process =
         new RestartableProcess(
             "alertmanager",
