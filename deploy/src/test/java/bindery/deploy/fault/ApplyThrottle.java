@@ -1,17 +1,13 @@
 package bindery.deploy.fault;
 
+import bindery.deploy.testbed.cluster.ApplyThread;
 import bindery.deploy.testbed.network.SimulatedNetwork;
 import bindery.deploy.testbed.process.FaultRunReport;
-import com.sun.jdi.Bootstrap;
 import com.sun.jdi.ThreadReference;
 import com.sun.jdi.VMDisconnectedException;
 import com.sun.jdi.VirtualMachine;
-import com.sun.jdi.connect.AttachingConnector;
-import com.sun.jdi.connect.Connector;
 import com.sun.jdi.connect.IllegalConnectorArgumentsException;
 import java.io.IOException;
-import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -21,43 +17,28 @@ import java.util.concurrent.TimeUnit;
  * time. A lower scheduling priority would have an effect only while all processors are busy.
  */
 final class ApplyThrottle implements AutoCloseable {
-  private static final int PORT = 5479;
   private static final long SUSPENDED_MILLIS = 90;
   private static final long RUNNING_MILLIS = 10;
 
   private final VirtualMachine node;
   private final Thread worker;
 
-  private ApplyThrottle(VirtualMachine node, ThreadReference updater, FaultRunReport report) {
-    this.node = node;
+  private ApplyThrottle(ThreadReference updater, FaultRunReport report) {
+    node = updater.virtualMachine();
     worker = new Thread(() -> throttle(updater, report), "apply-throttle");
     worker.setDaemon(true);
   }
 
   /** Returns the JVM option that the node on this host must be started with. */
   static String javaOption(int host) {
-    return "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,quiet=y,address=%s:%d"
-        .formatted(SimulatedNetwork.address(host), PORT);
+    return ApplyThread.javaOption(SimulatedNetwork.address(host));
   }
 
   /** Slows down the node on a host until closed. */
   static ApplyThrottle start(int host, FaultRunReport report)
       throws IOException, IllegalConnectorArgumentsException {
-    AttachingConnector connector =
-        Bootstrap.virtualMachineManager().attachingConnectors().stream()
-            .filter(candidate -> candidate.name().equals("com.sun.jdi.SocketAttach"))
-            .findFirst()
-            .orElseThrow();
-    Map<String, Connector.Argument> arguments = connector.defaultArguments();
-    Objects.requireNonNull(arguments.get("hostname")).setValue(SimulatedNetwork.address(host));
-    Objects.requireNonNull(arguments.get("port")).setValue(String.valueOf(PORT));
-    VirtualMachine node = connector.attach(arguments);
-    ThreadReference updater =
-        node.allThreads().stream()
-            .filter(thread -> thread.name().endsWith("StateMachineUpdater"))
-            .findFirst()
-            .orElseThrow(() -> new IOException("host " + host + " has no StateMachineUpdater"));
-    ApplyThrottle throttle = new ApplyThrottle(node, updater, report);
+    ThreadReference updater = ApplyThread.attach(SimulatedNetwork.address(host));
+    ApplyThrottle throttle = new ApplyThrottle(updater, report);
     throttle.worker.start();
     return throttle;
   }

@@ -7,20 +7,18 @@ import bindery.apiclient.ApiException;
 import bindery.base.DurableFiles;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
+import bindery.deploy.testbed.cluster.ClientIndexTable;
 import bindery.deploy.testbed.network.SimulatedNetwork;
 import bindery.deploy.testbed.process.FaultRunReport;
 import bindery.deploy.testbed.process.LoopDisk;
 import bindery.v1.HashResponse;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -118,16 +116,14 @@ final class StoreDamageRun {
     assertSuccess(bindery(first, "feed", "kea-csv", file.toString(), "--source=kea"));
     awaitAnswers();
     for (SupervisedNode node : cluster.all()) {
-      // RocksDB rewrites a new table once. Damage that this compaction meets would stop the node.
-      Path log = node.dataDirectory().resolve("store/rows-0000000001/LOG");
       await()
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
           .ignoreException(ApiException.class)
           .until(
               () -> {
-                var unused = cluster.hashes(); // releases the pinned snapshots that delay it
-                return Files.readString(log).contains("[client] compacted to");
+                var unused = cluster.hashes(); // releases snapshots that delay compaction
+                return ClientIndexTable.isCompacted(node.dataDirectory());
               });
     }
   }
@@ -161,28 +157,8 @@ final class StoreDamageRun {
     awaitAnswers();
   }
 
-  private static Path clientIndex(SupervisedNode node) throws IOException {
-    try (Stream<Path> files = Files.walk(node.dataDirectory().resolve("store"))) {
-      for (Path table :
-          files
-              .filter(file -> file.toString().endsWith(".sst"))
-              .sorted(Comparator.reverseOrder())
-              .toList()) {
-        // The end of the table property rocksdb.column.family.name, and its value.
-        if (Files.readString(table, StandardCharsets.ISO_8859_1).contains("nameclient")) {
-          return table;
-        }
-      }
-    }
-    throw new AssertionError(node.name() + " has no table of the index by client");
-  }
-
   private static void flipBit(SupervisedNode node) throws IOException {
-    try (RandomAccessFile table = new RandomAccessFile(clientIndex(node).toFile(), "rw")) {
-      int original = table.read();
-      table.seek(0);
-      table.write(original ^ 1);
-    }
+    ClientIndexTable.flipBit(node.dataDirectory());
   }
 
   private void damageTwoNodes() throws IOException {
@@ -259,7 +235,7 @@ final class StoreDamageRun {
   }
 
   private void damageBehindPageCache() throws IOException {
-    Path table = clientIndex(first);
+    Path table = ClientIndexTable.find(first.dataDirectory());
     byte[] cached = Files.readAllBytes(table);
     first.disk().flipBitOnDevice(Arrays.copyOf(cached, 256));
     assertThat(table).hasBinaryContent(cached);
@@ -269,7 +245,7 @@ final class StoreDamageRun {
 
   private void failReads() throws IOException {
     LoopDisk failing = new LoopDisk(directory.resolve("failing"));
-    Path table = clientIndex(first);
+    Path table = ClientIndexTable.find(first.dataDirectory());
     Path link =
         Files.createSymbolicLink(
             table.resolveSibling("link"), Files.copy(table, failing.path().resolve("table")));

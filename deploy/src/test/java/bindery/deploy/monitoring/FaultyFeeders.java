@@ -121,6 +121,15 @@ final class FaultyFeeders implements AutoCloseable {
         });
   }
 
+  /** Starts a feeder whose server's clock shows this time. */
+  void reportClock(Instant time) {
+    running("clock")
+        .send(
+            Batch.newBuilder()
+                .setSourceClockMillis(time.toEpochMilli())
+                .addItems(alive(Alive.newBuilder())));
+  }
+
   private void everySecond(Runnable task) {
     var unused = scheduler.scheduleWithFixedDelay(task, 0, 1, TimeUnit.SECONDS);
   }

@@ -1,5 +1,6 @@
 package bindery.deploy.monitoring;
 
+import static bindery.deploy.monitoring.ProblemAssertions.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -18,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -32,10 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Causes the problems that can cost routes in three packaged nodes, and finds each in {@code
  * bindery health}, in the console's banner, and as a firing alert. Then it kills two nodes, and
- * counts the pages. All delays are the real ones, so it takes about ten minutes.
+ * counts the pages. All delays are the real ones, so it takes about 12 minutes. {@link
+ * NodeProblemsLong} causes the remaining problems.
  */
 final class ProblemsLong {
-  private static final Duration TIMEOUT = Duration.ofMinutes(8);
   private static final String REQUESTORS = "leasequery.requestors";
   private static final String ROUTER = "127.0.0.2";
   private static final String STRANGER = "127.0.0.3";
@@ -91,28 +91,28 @@ final class ProblemsLong {
 
   @Test
   void eachProblem_isInHealthBannerAndAlerts_andLostQuorumPagesOnce() throws Exception {
-
     Node first = cluster.start().node(1);
     try (AlertmanagerProcess alertmanager = startAlertmanager();
         PrometheusProcess prometheus = startPrometheus(alertmanager);
         FaultyFeeders feeders = new FaultyFeeders(first.apiAddress());
         BrowserTab tab =
             BrowserTab.open(directory.resolve("browser"), "http://" + first.httpAddress() + "/")) {
+      ProblemAssertions problems = new ProblemAssertions(program, first, tab, prometheus);
       tab.awaitText("#verdict", "Cluster healthy");
       causeProblems(feeders);
-      checkProblems(prometheus, tab);
+      checkProblems(problems, tab);
 
       bindery("settings", "set", "--source-silent-after=5s");
-      awaitFiring(prometheus, "SourceSilent", "source='silent'");
-      assertShown(tab, List.of("silent"));
+      problems.awaitFiring("SourceSilent", "source='silent'");
+      problems.assertShown(List.of("silent"));
       await().atMost(TIMEOUT).until(() -> pages.contains("BinderySourceSilent"));
 
       Set<String> earlierPages = Set.copyOf(pages);
       cluster.node(2).kill();
       cluster.node(3).kill();
       // This is the last critical alert. It fires after 2 minutes, and would page 30 s later.
-      awaitSeries(prometheus, "time() - ALERTS_FOR_STATE{alertname='BinderyNotReady'} > 165");
-      assertShown(tab, List.of("quorum", "read-barrier"));
+      problems.awaitSeries("time() - ALERTS_FOR_STATE{alertname='BinderyNotReady'} > 165");
+      problems.assertShown(List.of("quorum", "read-barrier"));
       assertThat(pages)
           .filteredOn(page -> !earlierPages.contains(page))
           .containsExactly("BinderyNoLeader");
@@ -134,50 +134,21 @@ final class ProblemsLong {
     cluster.node(2).set(REQUESTORS, List.of(ROUTER, "2001:db8:fe::8")).writeConfig();
   }
 
-  private void checkProblems(PrometheusProcess prometheus, BrowserTab tab) throws Exception {
-    awaitFiring(prometheus, "SourceBehind", "source='behind'");
-    awaitFiring(prometheus, "SourceDisconnected", "source='disconnected'");
+  private void checkProblems(ProblemAssertions problems, BrowserTab tab) throws Exception {
+    problems.awaitFiring("SourceBehind", "source='behind'");
+    problems.awaitFiring("SourceDisconnected", "source='disconnected'");
     for (String name : SOURCE_PROBLEMS) {
-      awaitFiring(prometheus, "SourceIncomplete", "source='%1$s', warning='%1$s'".formatted(name));
+      problems.awaitFiring("SourceIncomplete", "source='%1$s', warning='%1$s'".formatted(name));
     }
-    awaitFiring(prometheus, "ConfigRefused", "");
-    awaitFiring(prometheus, "RequestorFailing", "problem='query-failed'");
-    awaitFiring(prometheus, "RequestorFailing", "problem='requestors-differ'");
-    assertShown(tab, SOURCE_PROBLEMS);
-    assertShown(
-        tab, List.of("behind", "disconnected", "config", "query-failed", "requestors-differ"));
+    problems.awaitFiring("ConfigRefused", "");
+    problems.awaitFiring("RequestorFailing", "problem='query-failed'");
+    problems.awaitFiring("RequestorFailing", "problem='requestors-differ'");
+    problems.assertShown(SOURCE_PROBLEMS);
+    problems.assertShown(
+        List.of("behind", "disconnected", "config", "query-failed", "requestors-differ"));
     tab.awaitText(
         "#state", "Routers may lack routes", ROUTER, STRANGER, "2001:db8:fe::8 (listed on n2)");
     tab.screenshot(Path.of("target", "console-problems.png"));
-  }
-
-  private void assertShown(BrowserTab tab, List<String> names) {
-    // On a busy machine, the command can time out before it has connected.
-    String health =
-        await()
-            .atMost(Cluster.TIMEOUT)
-            .until(
-                () -> program.run("health", "--server", cluster.node(1).apiAddress()).err(),
-                text -> text.contains("node n1: "));
-    for (String name : names) {
-      assertThat(health).contains("[" + name + ", can cost routes]");
-      tab.awaitTrue(
-          "[...document.querySelectorAll('#state.bad .badge.bad')].some(badge => badge.textContent == '%s')"
-              .formatted(name));
-    }
-  }
-
-  private static void awaitFiring(PrometheusProcess prometheus, String alert, String labels) {
-    awaitSeries(
-        prometheus,
-        "ALERTS{alertstate='firing', alertname='Bindery%s', %s}".formatted(alert, labels));
-  }
-
-  private static void awaitSeries(PrometheusProcess prometheus, String expression) {
-    await(expression)
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofSeconds(1))
-        .until(() -> !prometheus.query(expression).isEmpty());
   }
 
   private void bindery(String... arguments) {
