@@ -29,6 +29,7 @@ public final class LoopDisk {
 
   private final Path image;
   private final Path mountPoint;
+  private volatile boolean isFilled;
 
   /** Creates and mounts an empty disk in a directory. */
   public LoopDisk(Path directory) throws IOException {
@@ -57,6 +58,9 @@ public final class LoopDisk {
   public void restorePower() {
     SystemCommands.run("umount " + mountPoint);
     mount();
+    if (!isFilled) {
+      free(); // the power cut may have undone the ballast's deletion
+    }
   }
 
   /**
@@ -85,6 +89,7 @@ public final class LoopDisk {
 
   /** Allocates all free blocks but that many bytes. */
   public void leaveFree(long bytes) {
+    isFilled = true;
     SystemCommands.run(
         "fallocate -l " + (mountPoint.toFile().getUsableSpace() - bytes) + " " + ballast());
   }
@@ -100,6 +105,7 @@ public final class LoopDisk {
 
   /** Allocates all free blocks. */
   public void fill() {
+    isFilled = true;
     try {
       // Concurrent writers change the free space, so repeat.
       for (int round = 0; round < 8; round++) {
@@ -122,6 +128,7 @@ public final class LoopDisk {
 
   /** Frees the space that {@link #fill} allocated. */
   public void free() {
+    isFilled = false;
     SystemCommands.run("rm -rf " + ballast());
   }
 }
