@@ -160,7 +160,7 @@ public final class FeederNameGuard {
       policy.onCheckFailed(nanoClock.getAsLong());
       throw failure;
     }
-    // An older node cannot tell. Any other refusal is reported by the write that follows.
+    // An older node lacks this call. Any other refusal is reported by the write that follows.
     isUnsupported = true;
     policy = null;
   }

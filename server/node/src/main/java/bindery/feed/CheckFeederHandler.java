@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Tells a long-running feeder who uses its name and what others have done to its source, for {@code
- * CheckFeeder} and before an {@code Open}. Reads the store on its own thread. Thread-safe.
+ * Reports to a long-running feeder who uses its name and what others have done to its source, for
+ * {@code CheckFeeder} and before an {@code Open}. Reads the store on its own thread. Thread-safe.
  */
 final class CheckFeederHandler implements AutoCloseable {
   private static final int QUEUED_MAX = 4_096;
