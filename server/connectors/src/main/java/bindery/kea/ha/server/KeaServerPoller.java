@@ -129,17 +129,25 @@ public final class KeaServerPoller {
       boolean isAlone,
       long unsentUpdates,
       Set<String> names) {
-    static ServerState of(HaStatus status, @Nullable ServerState previous) {
+    static ServerState of(HaStatus status, long pollSeconds, @Nullable ServerState previous) {
       long clock = status.clock().getEpochSecond();
       boolean isServing = !INACTIVE_STATES.containsAll(status.states());
+      long started = clock - status.uptimeSeconds();
+      long reloaded = clock - status.reloadSeconds();
       return new ServerState(
-          clock - status.uptimeSeconds(),
-          clock - status.reloadSeconds(),
+          previous == null ? started : correctForDelay(started, pollSeconds, previous.started),
+          previous == null ? reloaded : correctForDelay(reloaded, pollSeconds, previous.reloaded),
           isServing,
           (isServing && servesAlone(status))
               || (previous != null && status.unsentUpdates() > previous.unsentUpdates),
           status.unsentUpdates(),
           status.names());
+    }
+
+    // Kea reports its clock before its uptime, so a slow poll computes a time that is too early.
+    // The next poll would take the right time for a restart.
+    private static long correctForDelay(long computed, long pollSeconds, long previous) {
+      return Math.max(computed, Math.min(previous, computed + pollSeconds));
     }
 
     ServerState stopped() {
@@ -180,7 +188,8 @@ public final class KeaServerPoller {
       ServerState previous = lastStates.get(server);
       ServerState current = previous;
       if (status != null) {
-        current = ServerState.of(status, previous);
+        long pollSeconds = (result.receivedMillis() - result.sentMillis()) / 1_000;
+        current = ServerState.of(status, pollSeconds, previous);
         unsyncedServers.recordStatus(
             server.uri(),
             current.isServing() && servesAlone(status),
