@@ -213,21 +213,30 @@ public final class QueryAudit {
             from.getAddress(), now, transport, summary, bindings, millis, outcome, status),
         outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY ? now : 0);
     if (LOG.isInfoEnabled()) {
+      // Concatenation needs less CPU time than a pattern with this many arguments.
       LOG.info(
           ProcessLog.QUERY,
-          "event=query by={} from={} xid={} {} options={} revision={} bindings={} octets={} ms={}"
-              + " outcome={}{}",
-          LeasequeryStats.label(transport),
-          new Requestor(from, proxy),
-          HexFormat.of().toHexDigits(transactionId, 6),
-          description.get(),
-          formatOptions(),
-          revision,
-          bindings,
-          bytesSent,
-          millis,
-          LeasequeryStats.label(outcome),
-          status.isSuccess() ? "" : " status=\"" + status + "\"");
+          "event=query by="
+              + LeasequeryStats.label(transport)
+              + " from="
+              + new Requestor(from, proxy)
+              + " xid="
+              + HexFormat.of().toHexDigits(transactionId, 6)
+              + " "
+              + description.get()
+              + " options="
+              + formatOptions()
+              + " revision="
+              + revision
+              + " bindings="
+              + bindings
+              + " octets="
+              + bytesSent
+              + " ms="
+              + millis
+              + " outcome="
+              + LeasequeryStats.label(outcome)
+              + (status.isSuccess() ? "" : " status=\"" + status + "\""));
     }
   }
 

@@ -48,7 +48,7 @@ public final class RangeScan implements AutoCloseable {
   private @Nullable RocksIterator iterator;
   private int rowsVisited;
   private byte[] key = new byte[KEY_MAX];
-  private byte[] value = new byte[4 << 10];
+  private byte[] value = new byte[512]; // grows for a larger row
   private int keySize = NOT_READ;
 
   /**
