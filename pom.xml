@@ -33,7 +33,7 @@
   </modules>
 
   <properties>
-    <revision>0.5.0</revision> <!-- the version of the program and of all its packages -->
+    <revision>0.6.0</revision> <!-- the version of the program and of all its packages -->
     <argLine></argLine> <!-- JVM options of the tests; the coverage profile sets it -->
     <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
