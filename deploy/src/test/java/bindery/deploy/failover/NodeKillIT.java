@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,7 +31,7 @@ final class NodeKillIT {
   @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
-  private static Cluster cluster;
+  @AutoClose private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
@@ -41,11 +41,6 @@ final class NodeKillIT {
         program.run(
             "link", "put", "large", "2001:db8:b::/64", "--server", cluster.node(1).apiAddress());
     assertThat(put.exitCode()).as(put.err()).isZero();
-  }
-
-  @AfterAll
-  static void stopCluster() throws Exception {
-    cluster.close();
   }
 
   @Test

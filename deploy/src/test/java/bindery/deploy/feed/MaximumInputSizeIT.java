@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +29,7 @@ final class MaximumInputSizeIT {
   @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
-  private static Cluster cluster;
+  @AutoClose private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
@@ -38,11 +38,6 @@ final class MaximumInputSizeIT {
     cluster.setEnvironment(
         RestartableProcess.javaOptions("-Xmx256m -Xms64m -XX:-UseSerialGC -XX:+UseG1GC"));
     cluster.start().awaitServing(1, 2, 3);
-  }
-
-  @AfterAll
-  static void stopCluster() {
-    cluster.close();
   }
 
   /**
@@ -87,14 +82,7 @@ final class MaximumInputSizeIT {
       assertThat(cluster.node(node).log())
           .doesNotContain("OutOfMemoryError", "event=entry-ends-node");
     }
-    program.runSuccessfully(
-        "hash",
-        "--server",
-        cluster.node(1).apiAddress(),
-        "--server",
-        cluster.node(2).apiAddress(),
-        "--server",
-        cluster.node(3).apiAddress());
+    cluster.assertHashesMatch();
   }
 
   @Test

@@ -6,7 +6,11 @@ import static org.awaitility.Awaitility.await;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.PythonFeeder;
+import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.deploy.testbed.kea.KeaSubnet;
+import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.network.DisconnectingProxy;
 import bindery.deploy.testbed.router.SocketRequestor;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -30,8 +34,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,19 +50,18 @@ final class PythonFeederIT {
 
   @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
-  private static Cluster cluster;
+  @AutoClose private static Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
     PythonFeeder.generateMessages(program, directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
-    String subnets =
-        IntStream.rangeClosed(1, 6)
-            .mapToObj(link -> "{\"id\":%d,\"subnet\":\"%s::/64\"}".formatted(link, subnet(link)))
-            .collect(Collectors.joining(","));
-    Path links = directory.resolve("links.json");
-    Files.writeString(links, "{\"Dhcp6\":{\"subnet6\":[" + subnets + "]}}");
+    KeaConfig config = new KeaConfig(KeaVersion.INSTALLED);
+    for (int link = 1; link <= 6; link++) {
+      config.subnets(new KeaSubnet(link, subnet(link) + "::/64"));
+    }
+    Path links = Files.writeString(directory.resolve("links.json"), config.toString());
     program.runSuccessfully(
         "link",
         "import-kea",
@@ -70,18 +72,12 @@ final class PythonFeederIT {
         cluster.node(1).apiAddress());
   }
 
-  @AfterAll
-  static void stop() {
-    cluster.close();
-  }
-
   private static String subnet(int link) {
     return "2001:db8:" + link;
   }
 
   private static List<String> nodes() {
-    return List.of(
-        cluster.node(1).apiAddress(), cluster.node(2).apiAddress(), cluster.node(3).apiAddress());
+    return cluster.nodes().stream().map(Node::apiAddress).toList();
   }
 
   /** Starts a feeder with its own source, whose lease list is the file {@code held-LINK}. */
@@ -126,17 +122,6 @@ final class PythonFeederIT {
     }
   }
 
-  private static void assertHashesMatch() {
-    program.runSuccessfully(
-        "hash",
-        "--server",
-        cluster.node(1).apiAddress(),
-        "--server",
-        cluster.node(2).apiAddress(),
-        "--server",
-        cluster.node(3).apiAddress());
-  }
-
   @Test
   void feed_connectedNodeKilled_losesNothing() throws Exception {
     SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(1));
@@ -166,7 +151,7 @@ final class PythonFeederIT {
     cluster.node(1).start();
     cluster.node(1).awaitReady();
     assertEveryNodeReturns(1, server.expectedBindings(0, next.get()));
-    assertHashesMatch();
+    cluster.assertHashesMatch();
     byte[] relay = HexFormat.of().parseHex("0003000102005e1000cc");
     // The other tests feed the same relay-ID on their own links.
     byte[] link = HexFormat.of().parseHex("20010db8000100000000000000000001");
@@ -252,7 +237,7 @@ final class PythonFeederIT {
       cluster.node(node).awaitReady();
     }
     assertEveryNodeReturns(3, server.expectedBindings(0, 1_000));
-    assertHashesMatch();
+    cluster.assertHashesMatch();
   }
 
   // The proxies drop connections, so neither feeder process knows the outcome of some batches.

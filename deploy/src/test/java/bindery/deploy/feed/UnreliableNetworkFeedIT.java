@@ -17,7 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ final class UnreliableNetworkFeedIT {
 
   @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
-  private static Cluster cluster;
+  @AutoClose private static Cluster cluster;
 
   @BeforeAll
   static void start() throws Exception {
@@ -48,11 +48,6 @@ final class UnreliableNetworkFeedIT {
                   .exitCode())
           .isZero();
     }
-  }
-
-  @AfterAll
-  static void stop() {
-    cluster.close();
   }
 
   private static String lines(String link, int client) {
@@ -156,12 +151,7 @@ final class UnreliableNetworkFeedIT {
       answer.clientData().forEach(data -> assertThat(clients.add(data.client())).isTrue());
       assertThat(clients).as("node %d, seed %d", node, seed).hasSize(count);
     }
-    List<String> arguments = new ArrayList<>(List.of("hash"));
-    for (int node = 1; node <= 3; node++) {
-      arguments.addAll(List.of("--server", cluster.node(node).apiAddress()));
-    }
-    CommandResult hash = program.run(arguments.toArray(new String[0]));
-    assertThat(hash.exitCode()).as(hash.out() + hash.err()).isZero();
+    cluster.assertHashesMatch();
   }
 
   /** Returns the sum of a metric over all nodes. */

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Plays the scenario of {@link KeaChecksLong}. */
 final class KeaChecksRun {
@@ -168,11 +167,7 @@ final class KeaChecksRun {
   }
 
   private CommandResult bindery(String... arguments) {
-    return testbed
-        .program()
-        .run(
-            Stream.concat(Stream.of(arguments), testbed.cluster().serverOptions().stream())
-                .toArray(String[]::new));
+    return testbed.cluster().run(arguments);
   }
 
   private void awaitRightSetup() {

@@ -74,14 +74,7 @@ final class MonitoringIT {
   }
 
   private static PackagedProgram.CommandResult health() {
-    return program.run(
-        "health",
-        "--server",
-        cluster.node(1).apiAddress(),
-        "--server",
-        cluster.node(2).apiAddress(),
-        "--server",
-        cluster.node(3).apiAddress());
+    return cluster.run("health");
   }
 
   @Test

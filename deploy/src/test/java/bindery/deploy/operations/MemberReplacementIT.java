@@ -9,7 +9,7 @@ import bindery.deploy.testbed.feeder.JsonPutLines;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,17 +24,12 @@ final class MemberReplacementIT {
   @TempDir private Path directory = Path.of("");
 
   private PackagedProgram program;
-  private Cluster cluster;
+  @AutoClose private Cluster cluster;
 
   @BeforeEach
   void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
-  }
-
-  @AfterEach
-  void stopCluster() {
-    cluster.close();
   }
 
   // All members but one are permanently lost, and a snapshot of the survivor starts a new cluster.

@@ -15,7 +15,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.TreeSet;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -32,17 +32,12 @@ final class ThreeNodesIT {
   @TempDir private static Path directory = Path.of("");
 
   private static PackagedProgram program;
-  private static Cluster cluster;
+  @AutoClose private static Cluster cluster;
 
   @BeforeAll
   static void startCluster() throws Exception {
     program = PackagedProgram.unpack(directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
-  }
-
-  @AfterAll
-  static void stopCluster() throws Exception {
-    cluster.close();
   }
 
   private static Set<String> clientsAt(int node) throws Exception {

@@ -13,8 +13,6 @@ import bindery.deploy.testbed.router.SocketRequestor;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
@@ -125,14 +123,7 @@ final class MixedVersionCluster implements AutoCloseable {
           .forEach(data -> returned.add(data.client()));
       assertThat(returned).as("n%d", node).isEqualTo(clients);
     }
-    assertHashesMatch();
-  }
-
-  /** Asserts that all nodes have the same content hash at one revision. */
-  void assertHashesMatch() {
-    List<String> arguments = new ArrayList<>(List.of("hash"));
-    arguments.addAll(nodes.serverOptions());
-    program.runSuccessfully(arguments.toArray(new String[0]));
+    nodes.assertHashesMatch();
   }
 
   /** Raises the cluster level by one and returns the command's standard error. */

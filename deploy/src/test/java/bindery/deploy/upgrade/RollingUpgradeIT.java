@@ -83,7 +83,7 @@ final class RollingUpgradeIT {
           cluster.restart(3, old); // not finalized yet, so rollback works
           cluster.restart(1, next);
           cluster.restart(2, next);
-          cluster.assertHashesMatch(); // old and new side by side
+          nodes.assertHashesMatch(); // old and new side by side
           assertFinalizeRefused("member n3 supports level " + LEVEL);
           cluster.restart(3, next);
         });

@@ -156,9 +156,7 @@ final class KeaHaPair {
   }
 
   private String listSources() {
-    List<String> arguments = new ArrayList<>(List.of("source", "list", "-o", "json"));
-    arguments.addAll(testbed.cluster().serverOptions());
-    return testbed.program().run(arguments.toArray(String[]::new)).out();
+    return testbed.cluster().run("source", "list", "-o", "json").out();
   }
 
   private boolean isGapOpen() {

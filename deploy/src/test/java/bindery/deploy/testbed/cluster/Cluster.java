@@ -187,6 +187,18 @@ public final class Cluster implements AutoCloseable {
     return nodes.stream().flatMap(node -> Stream.of("--server", node.apiAddress())).toList();
   }
 
+  /** Runs {@code bindery ARGUMENTS} against all nodes, and returns the result even if it fails. */
+  public PackagedProgram.CommandResult run(String... arguments) {
+    return program.run(
+        Stream.concat(Stream.of(arguments), serverOptions().stream()).toArray(String[]::new));
+  }
+
+  /** Asserts that all nodes have the same content hash at one revision. */
+  public void assertHashesMatch() {
+    PackagedProgram.CommandResult hash = run("hash");
+    assertThat(hash.exitCode()).as(hash.out() + hash.err()).isZero();
+  }
+
   /** Prepares a feeder for all nodes; see {@link Feeders#create}. The cluster closes it. */
   public RestartableProcess addFeeder(String name, List<String> arguments) {
     RestartableProcess feeder = Feeders.create(program, directory, name, arguments, nodes);
