@@ -1,6 +1,6 @@
 package bindery.deploy.failover;
 
-import bindery.deploy.testbed.process.NamespaceRunner;
+import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +12,6 @@ final class FailoverIT {
   @Test
   void relayWithOneAddress_isAnsweredThroughALeaderRestartAndFailures(@TempDir Path directory)
       throws Exception {
-    NamespaceRunner.run(FailoverRun.class, MINUTES_MAX, directory.toString(), "1");
+    Testbed.run(directory, MINUTES_MAX, testbed -> FailoverRun.run(testbed, /* restarts= */ 1));
   }
 }

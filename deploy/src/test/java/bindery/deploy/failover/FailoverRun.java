@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.RawDhcpOption;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
@@ -24,7 +25,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -42,8 +42,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * Stops a feeder, and restarts, kills and disconnects nodes, while a relay queries through HAProxy
- * and through keepalived's virtual address: {@code FailoverRun DIR RESTARTS}. RESTARTS is the
- * number of nodes in the rolling restart. Prints how long each failover takes.
+ * and through keepalived's virtual address. Prints how long each failover takes.
  */
 final class FailoverRun {
   // The answer is larger than all socket buffers between a node and the relay.
@@ -61,28 +60,29 @@ final class FailoverRun {
   private final FailoverSite site;
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
-  private FailoverRun(Path directory) throws IOException, InterruptedException {
-    program = PackagedProgram.unpack(directory);
-    site = new FailoverSite(program, directory);
+  private FailoverRun(Testbed testbed) throws IOException {
+    program = testbed.program();
+    site = new FailoverSite(testbed);
   }
 
-  public static void main(String[] arguments) throws Exception {
-    FailoverRun run = new FailoverRun(Path.of(arguments[0]));
+  /** Runs the scenario with this number of nodes in the rolling restart. */
+  static void run(Testbed testbed, int restarts) throws Exception {
+    FailoverRun run = new FailoverRun(testbed);
     try {
       run.start();
       run.checkAccess();
       run.checkStoppedFeeder();
-      run.checkRollingRestart(Integer.parseInt(arguments[1]));
+      run.checkRollingRestart(restarts);
       run.checkKilledNode();
       run.checkVanishedHost();
     } catch (Exception | AssertionError e) {
-      run.printLogs();
+      run.site.printLogs();
       throw e;
     }
   }
 
-  private void start() throws IOException {
-    site.start();
+  private void start() {
+    site.awaitReady();
     PackagedProgram.CommandResult feed =
         program.runWithInput(
             JsonPutLines.of(0, BINDINGS),
@@ -105,7 +105,7 @@ final class FailoverRun {
     checkUdp();
 
     // The server's host is a requestor too, and queries through its own HAProxy.
-    List<String> query = FailoverSite.onHost("kea");
+    List<String> query = new ArrayList<>(FailoverSite.SERVER.command());
     query.addAll(
         program.commandLine(
             "query", "client", HexFormat.of().formatHex(CLIENT), "--server", "::1"));
@@ -118,7 +118,10 @@ final class FailoverRun {
         "a node logs " + first,
         () -> {
           for (String node : NODES) {
-            if (site.log(node).stream().anyMatch(l -> l.contains(first) && l.contains(second))) {
+            if (site.node(node)
+                .log()
+                .lines()
+                .anyMatch(l -> l.contains(first) && l.contains(second))) {
               return true;
             }
           }
@@ -328,16 +331,6 @@ final class FailoverRun {
           return FailoverSite.holders().equals(List.of(holder));
         });
     return FailoverSite.holders().get(0);
-  }
-
-  private void printLogs() throws IOException {
-    List<String> names = new ArrayList<>(List.of("haproxy"));
-    NODES.forEach(node -> names.addAll(List.of(node, node + "-keepalived")));
-    for (String name : names) {
-      site.log(name).stream()
-          .filter(line -> !line.contains("event=query "))
-          .forEach(line -> System.out.println(name + ": " + line));
-    }
   }
 
   /** Reads the first message of a large answer, and the rest in {@link #finish}. */

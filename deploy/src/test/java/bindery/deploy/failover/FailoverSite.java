@@ -2,9 +2,11 @@ package bindery.deploy.failover;
 
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.network.Haproxy;
+import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
@@ -13,8 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 
 /**
@@ -31,16 +35,22 @@ final class FailoverSite {
   static final String SERVER_HOST = "2001:db8:ff::1";
   static final String VIRTUAL_ADDRESS = "2001:db8:ff::547";
   static final int PORT = 547;
+  static final NetworkNamespace SERVER = new NetworkNamespace("kea");
 
-  private final PackagedProgram program;
-  private final Path directory;
+  private final Testbed testbed;
   private final Cluster cluster;
+  private final Map<String, RestartableProcess> keepalived = new HashMap<>();
+  private final Haproxy haproxy;
 
-  FailoverSite(PackagedProgram program, Path directory) {
-    this.program = program;
-    this.directory = directory;
+  /** Creates the hosts and starts their processes, without waiting. */
+  FailoverSite(Testbed testbed) throws IOException {
+    this.testbed = testbed;
     cluster =
-        Cluster.onHosts(program, directory, NODES.size(), node -> "[" + address("n" + node) + "]")
+        Cluster.onHosts(
+                testbed.program(),
+                testbed.directory(),
+                NODES.size(),
+                node -> "[" + address("n" + node) + "]")
             .set("api.listen", "[::]:5470")
             .set("http.listen", "[::]:5472")
             .set("store.cache", "32MiB")
@@ -54,33 +64,30 @@ final class FailoverSite {
     cluster
         .nodes()
         .forEach(node -> List.of("leasequery.listen", "raft.listen").forEach(node::unset));
+    createHosts();
+    for (String node : NODES) {
+      node(node).setWrapper(onHost(node)).start();
+      startKeepalived(node);
+    }
+    haproxy = Haproxy.startOn(SERVER, testbed, cluster.nodes());
   }
 
-  void start() throws IOException {
-    SystemCommands.run("mount -t tmpfs tmpfs /run");
+  private static void createHosts() {
+    SystemCommands.run("mount -t tmpfs tmpfs /run"); // for keepalived's PID files
     // Without its own MAC address, the bridge would change it when a host is unplugged.
     SystemCommands.run("ip link add br0 up address 02:00:5e:10:00:07 type bridge mcast_snooping 0");
     SystemCommands.run("ip addr add " + RELAY + "/64 dev br0 nodad");
     // Deprecated, so that only a socket that binds it uses it.
     SystemCommands.run("ip addr add " + UNLISTED_HOST + "/64 dev br0 nodad preferred_lft 0");
-    addHost("kea", SERVER_HOST);
+    SERVER.create().connectToBridge("br0", SERVER_HOST + "/64");
     for (String node : NODES) {
-      addHost(node, address(node));
+      new NetworkNamespace(node).create().connectToBridge("br0", address(node) + "/64");
       SystemCommands.run(onHost(node, "sh", "-c", "echo 1 >/proc/sys/net/ipv6/ip_nonlocal_bind"));
-      node(node).setWrapper(onHost(node)).start();
-      startKeepalived(node);
     }
-    launch("haproxy", onHost("kea", "haproxy", "-db", "-f", etc("haproxy/haproxy.cfg").toString()));
-    cluster.nodes().forEach(Node::awaitReady);
   }
 
-  private static void addHost(String host, String address) {
-    SystemCommands.run("ip netns add " + host);
-    SystemCommands.run(
-        "ip link add %s up master br0 type veth peer name eth0 netns %s".formatted(host, host));
-    SystemCommands.run("ip -n " + host + " link set lo up");
-    SystemCommands.run("ip -n " + host + " addr add " + address + "/64 dev eth0 nodad");
-    SystemCommands.run("ip -n " + host + " link set eth0 up");
+  void awaitReady() {
+    cluster.nodes().forEach(Node::awaitReady);
   }
 
   static String address(String node) {
@@ -96,17 +103,16 @@ final class FailoverSite {
   }
 
   private Path etc(String file) {
-    return program.home().resolve("etc").resolve(file);
+    return testbed.program().home().resolve("etc").resolve(file);
   }
 
   private void startKeepalived(String node) throws IOException {
-    Path config = directory.resolve(node + "-keepalived.conf");
+    Path config = testbed.directory().resolve(node + "-keepalived.conf");
     Files.writeString(
         config,
         Files.readString(etc("keepalived/keepalived.conf"))
             .replace("priority 200", "priority " + (200 - 50 * NODES.indexOf(node))));
-    launch(
-        node + "-keepalived",
+    List<String> command =
         onHost(
             node,
             "keepalived",
@@ -115,14 +121,15 @@ final class FailoverSite {
             "--no-syslog",
             "--use-file=" + config,
             "--pid=/run/" + node + ".pid",
-            "--vrrp_pid=/run/" + node + "-vrrp.pid"));
+            "--vrrp_pid=/run/" + node + "-vrrp.pid");
+    keepalived.put(node, testbed.startProcess(node + "-keepalived", command));
   }
 
   /** Runs a long-running feeder of an empty lease file, and kills it after its first resync. */
   void runAndKillFeeder(String source) throws IOException {
     Path leases =
         Files.writeString(
-            directory.resolve(source + ".csv"),
+            testbed.directory().resolve(source + ".csv"),
             "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
                 + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source\n");
     try (var feeder =
@@ -146,21 +153,21 @@ final class FailoverSite {
     SystemCommands.run("ip link set " + node + " nomaster");
   }
 
-  static List<String> onHost(String host, String... command) {
-    List<String> all = new ArrayList<>(List.of("nsenter", "--net=/run/netns/" + host));
-    all.addAll(List.of(command));
-    return all;
+  private static List<String> onHost(String node, String... command) {
+    return new NetworkNamespace(node).command(command);
   }
 
-  private void launch(String name, List<String> command) {
-    new RestartableProcess(name, command, Map.of(), directory.resolve(name + ".log")).start();
-  }
-
-  /** Returns the log of a node, of {@code NODE-keepalived} or of {@code haproxy}. */
-  List<String> log(String name) throws IOException {
-    return NODES.contains(name)
-        ? node(name).log().lines().toList()
-        : Files.readAllLines(directory.resolve(name + ".log"));
+  /** Prints the whole log of each process, except for the queries. */
+  void printLogs() {
+    List<RestartableProcess> processes = new ArrayList<>(testbed.processes());
+    cluster.nodes().forEach(node -> processes.add(node.process()));
+    for (RestartableProcess process : processes) {
+      process
+          .log()
+          .lines()
+          .filter(line -> !line.contains("event=query "))
+          .forEach(line -> System.out.println(process.name() + ": " + line));
+    }
   }
 
   /** Waits until all nodes are ready and in use by HAProxy, and one has the virtual address. */
@@ -173,16 +180,17 @@ final class FailoverSite {
     waitUntil("one node has the virtual address", () -> holders().size() == 1);
   }
 
-  private boolean isUsedByHaproxy(String node) throws IOException {
-    return !lastLine("haproxy", "Server leasequery/" + node + " is ").contains(" is DOWN");
+  private boolean isUsedByHaproxy(String node) {
+    return haproxy.isUp("leasequery/" + node);
   }
 
-  private boolean isVrrpCandidate(String node) throws IOException {
-    return lastLine(node + "-keepalived", "Entering ").matches(".*(BACKUP|MASTER) STATE.*");
-  }
-
-  private String lastLine(String name, String text) throws IOException {
-    return log(name).stream().filter(line -> line.contains(text)).reduce("", (a, b) -> b);
+  private boolean isVrrpCandidate(String node) {
+    return Objects.requireNonNull(keepalived.get(node))
+        .log()
+        .lines()
+        .filter(line -> line.contains("Entering "))
+        .reduce("", (first, second) -> second)
+        .matches(".*(BACKUP|MASTER) STATE.*");
   }
 
   /** Returns the nodes whose host has the virtual address. */

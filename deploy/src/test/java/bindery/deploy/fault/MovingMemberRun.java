@@ -142,7 +142,7 @@ final class MovingMemberRun {
     cluster
         .node(node)
         .setHost(SimulatedNetwork.address(host))
-        .setWrapper(SimulatedNetwork.onHost(host, List.of()))
+        .setWrapper(SimulatedNetwork.host(host).command())
         .start();
   }
 

@@ -47,7 +47,7 @@ final class SupervisedNode {
     this.slowReaders = new StalledRequestors(host);
     node =
         new Node(program, home, name, SimulatedNetwork.address(host), Ports.STANDARD)
-            .setWrapper(SimulatedNetwork.onHost(host, List.of()))
+            .setWrapper(SimulatedNetwork.host(host).command())
             .set("cluster", "fault")
             .set("data", disk.path().resolve(name))
             .set("insecure", true)

@@ -2,6 +2,7 @@ package bindery.deploy.install;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,9 +38,7 @@ final class SystemdContainer {
   /**
    * Creates the bridge that connects all machines, in this process's network and mount namespaces.
    */
-  static void prepareNetwork() throws IOException {
-    Files.createDirectories(Path.of("/run/netns"));
-    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
+  static void prepareNetwork() {
     SystemCommands.run("ip link add " + BRIDGE + " type bridge");
     SystemCommands.run("ip link set " + BRIDGE + " up");
   }
@@ -60,12 +59,8 @@ final class SystemdContainer {
       String hosts,
       Map<String, Path> bindMounts)
       throws IOException {
-    SystemCommands.run("ip netns add " + name);
-    SystemCommands.run("ip link add " + name + " type veth peer name eth0 netns " + name);
-    SystemCommands.run("ip link set " + name + " master " + BRIDGE + " up");
-    SystemCommands.run("ip -n " + name + " link set lo up");
-    SystemCommands.run("ip -n " + name + " addr add " + address + "/24 dev eth0");
-    SystemCommands.run("ip -n " + name + " link set eth0 up");
+    NetworkNamespace network = new NetworkNamespace(name).create();
+    network.connectToBridge(BRIDGE, address + "/24");
 
     Files.createDirectories(directory);
     SystemCommands.run("mount -t tmpfs -o mode=755 tmpfs " + directory);
@@ -83,24 +78,23 @@ final class SystemdContainer {
     Files.writeString(directory.resolve("hosts"), hosts);
     Process init =
         new ProcessBuilder(
-                "nsenter",
-                "--net=/run/netns/" + name,
-                "unshare",
-                "--mount",
-                "--propagation",
-                "private",
-                "--pid",
-                "--fork",
-                "--kill-child",
-                "--cgroup",
-                "--uts",
-                "--ipc",
-                "sh",
-                "-eu",
-                script.toString(),
-                name,
-                root.toString(),
-                directory.resolve("hosts").toString())
+                network.command(
+                    "unshare",
+                    "--mount",
+                    "--propagation",
+                    "private",
+                    "--pid",
+                    "--fork",
+                    "--kill-child",
+                    "--cgroup",
+                    "--uts",
+                    "--ipc",
+                    "sh",
+                    "-eu",
+                    script.toString(),
+                    name,
+                    root.toString(),
+                    directory.resolve("hosts").toString()))
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("console").toFile())
             .start();

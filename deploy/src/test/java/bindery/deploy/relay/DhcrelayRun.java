@@ -9,6 +9,7 @@ import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
 import bindery.deploy.testbed.kea.KeaSubnet;
 import bindery.deploy.testbed.kea.KeaVersion;
+import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
@@ -34,7 +35,7 @@ import java.util.stream.IntStream;
 final class DhcrelayRun {
   private static final String ISC_ROOT =
       System.getenv().getOrDefault("DHCPD_ROOT", "/var/cache/bindery/dhcpd");
-  private static final String KEA_HOST = KeaHostNamespaces.name(1);
+  private static final NetworkNamespace KEA_HOST = KeaHostNamespaces.host(1);
   private static final String SERVER = "2001:db8:ff::1";
   private static final Pattern LEASE = Pattern.compile("ia(?:addr|prefix) (\\S+) \\{");
 
@@ -52,8 +53,6 @@ final class DhcrelayRun {
   static void run(Testbed testbed, long seed, int count) throws Exception {
     List<RouterLayout> layouts =
         IntStream.range(0, count).mapToObj(i -> RouterLayout.draw(seed + i, i + 1)).toList();
-    Files.createDirectories(Path.of("/run/netns"));
-    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
     SystemCommands.run("mount -t sysfs sysfs /sys");
     Files.writeString(Path.of("/proc/sys/net/ipv6/conf/all/forwarding"), "1");
     SingleNodeRelay relay = new SingleNodeRelay(testbed, "any");
@@ -65,17 +64,15 @@ final class DhcrelayRun {
 
   private static void startKea(SingleNodeRelay relay, Testbed testbed, List<RouterLayout> layouts)
       throws IOException {
+    KEA_HOST.create();
     // The spare port keeps the bridge up while the router is down.
-    SystemCommands.run("ip netns add " + KEA_HOST);
     ipIn(
         relay,
         KEA_HOST,
         "link add core type bridge mcast_snooping 0\nlink add spare up master core type veth peer name far\n"
             + "link set far up\n"
             + up("core", "fe80::2", SERVER));
-    eventually(
-        () ->
-            assertThat(relay.output("ip -n " + KEA_HOST + " link show core")).contains("state UP"));
+    eventually(() -> assertThat(KEA_HOST.ip("link show core")).contains("state UP"));
     KeaConfig config =
         new KeaConfig(KeaVersion.INSTALLED, 1)
             .listen("core", SERVER)
@@ -98,15 +95,13 @@ final class DhcrelayRun {
 
   private void play() throws Exception {
     System.out.println(layout);
-    layout.ports().forEach(port -> SystemCommands.run("ip netns add " + port.name()));
+    layout.ports().forEach(port -> customer(port).create());
     powerOn();
     getLeases("-l %s");
     powerOff();
     powerOn();
     for (Map.Entry<String, Port> held : holders.entrySet()) {
-      SystemCommands.run(
-          "ip -n %s address add %s/128 dev wan nodad"
-              .formatted(held.getValue().name(), hostIn(held.getKey())));
+      customer(held.getValue()).ip("address add " + hostIn(held.getKey()) + "/128 dev wan nodad");
     }
 
     RestartableProcess service = relay.startRoutes("--addresses");
@@ -131,7 +126,11 @@ final class DhcrelayRun {
     holders.keySet().forEach(lease -> eventually(() -> assertReachable(lease)));
     relay.router().stop();
     powerOff();
-    layout.ports().forEach(port -> SystemCommands.run("ip netns delete " + port.name()));
+    layout.ports().forEach(port -> customer(port).delete());
+  }
+
+  private static NetworkNamespace customer(Port port) {
+    return new NetworkNamespace(port.name());
   }
 
   private void powerOn() throws IOException {
@@ -139,7 +138,9 @@ final class DhcrelayRun {
     int index = 2;
     for (String name : layout.interfaces()) {
       String peer =
-          name.startsWith("port") ? "wan netns " + name : "to-" + name + " netns " + KEA_HOST;
+          name.startsWith("port")
+              ? "wan netns " + name
+              : "to-" + name + " netns " + KEA_HOST.name();
       lines.append("link add %s index %d type veth peer name %s\n".formatted(name, index++, peer));
       if (name.startsWith("management")) {
         // Some have a link-local address, and some no IPv6 address at all.
@@ -161,7 +162,7 @@ final class DhcrelayRun {
     for (Port port : layout.ports()) {
       ipIn(
           relay,
-          port.name(),
+          customer(port),
           up("wan", "fe80::c:" + port.number()) + "route add ::/0 via fe80::1 dev wan\n");
     }
   }
@@ -189,8 +190,10 @@ final class DhcrelayRun {
     for (Port port : layout.ports()) {
       clients.add(
           start(
-              "ip netns exec %s dhclient -6 -N -P -d --no-pid -sf /bin/true -cf /dev/null -lf %s wan"
-                  .formatted(port.name(), testbed.directory().resolve(port.name()))));
+              "%s dhclient -6 -N -P -d --no-pid -sf /bin/true -cf /dev/null -lf %s wan"
+                  .formatted(
+                      String.join(" ", customer(port).wrapperWithSysfs()),
+                      testbed.directory().resolve(port.name()))));
     }
     clients.forEach(client -> client.awaitLog("Bound to lease"));
     for (Port port : layout.ports()) {
@@ -243,9 +246,9 @@ final class DhcrelayRun {
     return lines.toString();
   }
 
-  private static void ipIn(SingleNodeRelay relay, String namespace, String lines)
+  private static void ipIn(SingleNodeRelay relay, NetworkNamespace namespace, String lines)
       throws IOException {
-    SystemCommands.run("ip -n " + namespace + " -batch " + relay.write("batch", lines));
+    namespace.ip("-batch " + relay.write("batch", lines));
   }
 
   private RestartableProcess start(String command) {

@@ -1,11 +1,11 @@
 package bindery.deploy.relay;
 
+import static bindery.deploy.relay.RelayTestNetwork.RELAY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
-import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ final class RoutesRun {
     testbed.bindery("link", "put", "a", "2001:db8:a::/64");
     long now = System.currentTimeMillis() / 1_000;
     feed(put(1, "fe80::1", now), put(2, "fe80::2", now), put(3, "fe80::3", now));
-    SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
+    RELAY.ip("-6 route add " + FOREIGN + " proto static");
     assertThat(site.isClientReachable()).as("without a route").isFalse();
 
     testbed.cluster().node(1).kill(); // the first server that the relay queries
@@ -48,7 +48,7 @@ final class RoutesRun {
     routeService.kill();
     site.bootRelay();
     assertThat(site.routes()).isEmpty();
-    SystemCommands.run("ip -n relay -6 route add " + FOREIGN + " proto static");
+    RELAY.ip("-6 route add " + FOREIGN + " proto static");
     RestartableProcess restarted = site.startRouteService();
     until("the host is reachable after a reboot of the relay", site::isClientReachable);
 
@@ -58,10 +58,10 @@ final class RoutesRun {
     until(
         "the route of the ended lease is removed",
         () -> site.routes().stream().noneMatch(line -> line.startsWith("3fff:0:200::/56")));
-    SystemCommands.run("ip -n relay link set eth1 down");
-    SystemCommands.run("ip -n relay link set eth1 up");
-    SystemCommands.run("ip -n relay address replace fe80::ffff/64 dev eth1 nodad");
-    SystemCommands.run("ip -n relay address replace 2001:db8:a::1/64 dev eth1 nodad");
+    RELAY.ip("link set eth1 down");
+    RELAY.ip("link set eth1 up");
+    RELAY.ip("address replace fe80::ffff/64 dev eth1 nodad");
+    RELAY.ip("address replace 2001:db8:a::1/64 dev eth1 nodad");
     until("the host is reachable after the interface was down", site::isClientReachable);
 
     assertThat(restarted.stop()).as("exit code after SIGTERM").isZero();

@@ -2,11 +2,11 @@ package bindery.deploy.testbed.kea;
 
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 
 /**
  * Creates a network namespace for each DHCPv6 server, routed through this process's namespace,
@@ -24,34 +24,22 @@ public final class KeaHostNamespaces {
 
   /** Creates hosts 1 to {@code count}. They disappear when this process exits. */
   public static void create(int count) throws IOException {
-    Files.createDirectories(Path.of("/run/netns"));
-    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
     SystemCommands.run("ip address add " + NODES_ADDRESS + "/32 dev lo");
     Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1\n");
     for (int host = 1; host <= count; host++) {
-      String name = name(host);
-      SystemCommands.run("ip netns add " + name);
-      SystemCommands.run("ip link add r%d type veth peer name eth0 netns %s".formatted(host, name));
+      host(host).create().connect("r" + host, ipv4Address(host) + "/30", ipv6Address(host) + "/64");
       SystemCommands.run("ip address add 10.78.%d.1/30 dev r%d".formatted(host, host));
       SystemCommands.run("ip address add 2001:db8:ff:%d::1/64 dev r%d nodad".formatted(host, host));
-      SystemCommands.run("ip link set r%d up".formatted(host));
-      SystemCommands.run("ip -n %s link set lo up".formatted(name));
-      SystemCommands.run("ip -n %s address add %s/30 dev eth0".formatted(name, ipv4Address(host)));
-      SystemCommands.run(
-          "ip -n %s address add %s/64 dev eth0 nodad".formatted(name, ipv6Address(host)));
-      SystemCommands.run("ip -n %s link set eth0 up".formatted(name));
-      SystemCommands.run("ip -n %s route add default via 10.78.%d.1".formatted(name, host));
-      SystemCommands.run(
-          "ip -n %s -6 route add default via 2001:db8:ff:%d::1".formatted(name, host));
+      host(host).ip("route add default via 10.78.%d.1".formatted(host));
+      host(host).ip("-6 route add default via 2001:db8:ff:%d::1".formatted(host));
     }
     for (int host = 1; host <= count; host++) {
-      SystemCommands.awaitLink(name(host), "eth0");
+      host(host).awaitLink("eth0");
     }
   }
 
-  /** Returns the name of a host's namespace. */
-  public static String name(int host) {
-    return "h" + host;
+  public static NetworkNamespace host(int number) {
+    return new NetworkNamespace("h" + number);
   }
 
   /** Returns the IPv4 address at which the other servers reach this host. */
@@ -62,11 +50,6 @@ public final class KeaHostNamespaces {
   /** Returns the IPv6 address at which the relays reach this host. */
   public static String ipv6Address(int host) {
     return "2001:db8:ff:" + host + "::2";
-  }
-
-  /** Returns the command that runs its arguments on a host. */
-  static List<String> enter(int host) {
-    return List.of("nsenter", "--net=/run/netns/" + name(host));
   }
 
   /** Moves the API of each node to {@link #NODES_ADDRESS}, from its next start. */

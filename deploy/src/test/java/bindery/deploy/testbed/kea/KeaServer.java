@@ -154,7 +154,7 @@ public final class KeaServer implements AutoCloseable {
    */
   public void moveToHost(RestartableProcess other) {
     if (config.host() != 0) {
-      other.wrap(KeaHostNamespaces.enter(config.host()));
+      other.wrap(KeaHostNamespaces.host(config.host()).command());
     }
   }
 

@@ -6,18 +6,20 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.process.RestartableProcess;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
  * Runs HAProxy in front of a testbed's nodes, with the fallback to its first Kea server. It changes
- * only the addresses and ports of a shipped configuration. It runs in the test's own namespace, so
- * it survives the failures of Kea's host.
+ * only the addresses and ports of a shipped configuration. By default, it runs in the test's own
+ * namespace, so it survives the failures of Kea's host.
  */
 public final class Haproxy {
   /**
@@ -45,8 +47,34 @@ public final class Haproxy {
    * @param listedRelays the address or prefix of the relays that may reach Kea
    */
   public Haproxy(Testbed testbed, Path template, int port, String listedRelays) throws IOException {
+    this(
+        testbed,
+        testbed.nodes(),
+        writeConfig(testbed, template, port, listedRelays),
+        port,
+        List.of());
+  }
+
+  private Haproxy(Testbed testbed, List<Node> nodes, Path config, int port, List<String> wrapper) {
+    this.nodes = nodes;
     this.port = port;
-    nodes = testbed.nodes();
+    List<String> command = new ArrayList<>(wrapper);
+    command.addAll(List.of("haproxy", "-db", "-f", config.toString()));
+    process = testbed.startProcess("haproxy-" + port, command);
+  }
+
+  /**
+   * Starts HAProxy on another host, with the packaged configuration unchanged. The nodes must have
+   * its addresses. Routers use the host's address instead of {@link #address}.
+   */
+  public static Haproxy startOn(NetworkNamespace host, Testbed testbed, List<Node> nodes) {
+    Path config = packagedConfig(testbed.program());
+    return new Haproxy(testbed, nodes, config, Ports.STANDARD.leasequery(), host.command());
+  }
+
+  private static Path writeConfig(Testbed testbed, Path template, int port, String listedRelays)
+      throws IOException {
+    List<Node> nodes = testbed.nodes();
     String config =
         Files.readString(template)
             .replace("bind [::]:547", "bind [::]:" + port)
@@ -59,9 +87,7 @@ public final class Haproxy {
     }
     // A smaller cluster leaves some of the example's servers unused.
     config = config.replaceAll(".*server n\\d \\[2001:db8:ff::1\\d].*\n", "");
-    String name = "haproxy-" + port;
-    Path file = Files.writeString(testbed.directory().resolve(name + ".cfg"), config);
-    process = testbed.startProcess(name, List.of("haproxy", "-db", "-f", file.toString()));
+    return Files.writeString(testbed.directory().resolve("haproxy-" + port + ".cfg"), config);
   }
 
   private static String serverAddress(Node node) {

@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -38,19 +37,11 @@ public final class SimulatedNetwork {
 
   /** Creates hosts 1..{@code hosts} in this process's network and mount namespaces. */
   public static SimulatedNetwork of(int hosts) throws IOException {
-    Files.createDirectories(Path.of("/run/netns"));
-    SystemCommands.run("mount -t tmpfs tmpfs /run/netns");
-    SystemCommands.run("ip link set lo up");
     Files.writeString(Path.of("/proc/sys/net/ipv4/ip_forward"), "1\n");
     for (int host = 1; host <= hosts; host++) {
-      SystemCommands.run("ip netns add h" + host);
-      SystemCommands.run("ip link add r" + host + " type veth peer name eth0 netns h" + host);
-      SystemCommands.run("ip addr add " + gateway(host) + "/30 dev r" + host);
-      SystemCommands.run("ip link set r" + host + " up");
-      SystemCommands.run("ip -n h" + host + " link set lo up");
-      SystemCommands.run("ip -n h" + host + " addr add " + address(host) + "/30 dev eth0");
-      SystemCommands.run("ip -n h" + host + " link set eth0 up");
-      SystemCommands.run("ip -n h" + host + " route add default via " + gateway(host));
+      host(host).create().connect("r" + host, address(host) + "/30");
+      SystemCommands.run("ip address add " + gateway(host) + "/30 dev r" + host);
+      host(host).ip("route add default via " + gateway(host));
     }
     return new SimulatedNetwork(hosts);
   }
@@ -68,11 +59,8 @@ public final class SimulatedNetwork {
     return "10.77.0.0/16";
   }
 
-  /** Wraps a command so that it runs on a host. */
-  public static List<String> onHost(int host, List<String> command) {
-    List<String> all = new ArrayList<>(List.of("nsenter", "--net=/run/netns/h" + host));
-    all.addAll(command);
-    return all;
+  public static NetworkNamespace host(int number) {
+    return new NetworkNamespace("h" + number);
   }
 
   /**
@@ -116,7 +104,7 @@ public final class SimulatedNetwork {
         """;
     String nanos =
         SystemCommands.output(
-            onHost(1, List.of("timeout", "60", "python3", "-c", script, address(2))));
+            host(1).command("timeout", "60", "python3", "-c", script, address(2)));
     return Duration.ofNanos(Long.parseLong(nanos.strip()));
   }
 

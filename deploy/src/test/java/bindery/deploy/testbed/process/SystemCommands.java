@@ -1,7 +1,5 @@
 package bindery.deploy.testbed.process;
 
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -21,18 +19,6 @@ public final class SystemCommands {
 
   public static void run(List<String> command) {
     output(command);
-  }
-
-  /**
-   * Waits until a device has a usable link-local address. The kernel can report a new link as
-   * running a second late, and a DHCP server that starts earlier opens no socket on it.
-   */
-  public static void awaitLink(String namespace, String device) {
-    String command =
-        "ip -n %s -6 address show dev %s scope link -tentative".formatted(namespace, device);
-    await(command)
-        .atMost(TIMEOUT_SECONDS, TimeUnit.SECONDS)
-        .until(() -> output(List.of(command.split(" "))).contains("inet6"));
   }
 
   /** Runs a command, and returns its standard output and standard error. */

@@ -7,6 +7,7 @@ import bindery.deploy.testbed.PackageInstaller;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.Customers;
 import bindery.deploy.testbed.client.DhcpLease;
+import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -90,8 +91,8 @@ public final class Router {
   }
 
   /** Runs in a named network namespace, instead of the test's own. */
-  public Router inNamespace(String namespace) {
-    wrapper = List.of("ip", "netns", "exec", namespace);
+  public Router inNamespace(NetworkNamespace namespace) {
+    wrapper = namespace.wrapperWithSysfs();
     return this;
   }
 
