@@ -65,8 +65,12 @@ final class StoreDamageRun {
     Path directory = Path.of(arguments[0]);
     PackagedProgram program = PackagedProgram.unpack(directory);
     try (FaultCluster cluster = FaultCluster.start(program, directory, new FaultRunReport())) {
-      new StoreDamageRun(program, cluster, directory).run(Fault.valueOf(arguments[1]));
-      cluster.checkBackup();
+      Fault fault = Fault.valueOf(arguments[1]);
+      new StoreDamageRun(program, cluster, directory).run(fault);
+      // A snapshot copies the store's files, so it needs a node with an intact store.
+      if (fault != Fault.ALL_NODES) {
+        cluster.checkBackup();
+      }
     }
   }
 
