@@ -4,18 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
+import bindery.deploy.testbed.client.DhcpTransport;
+import bindery.deploy.testbed.client.RawDhcpMessage;
+import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.SocketRequestor;
 import java.io.IOException;
-import java.net.DatagramPacket;
-import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HexFormat;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -26,7 +28,6 @@ import java.util.Map;
 final class PilotRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String AS_OPERATOR = ". ~/edge-north/alice.env\n";
-  private static final String IA_HEADER = "00000001" + "0".repeat(16); // IAID, T1 and T2
   private static final String LINK = "2001:db8:1::1";
   private static final String ROUTER = "2001:db8:ff::7";
   private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
@@ -47,6 +48,7 @@ final class PilotRun {
   private final GuideMachines machines;
   private final SystemdContainer kea;
   private final Path docs;
+  private final Map<Integer, DhcpClient> clients = new HashMap<>();
 
   private PilotRun(GuideMachines machines, Path docs) {
     this.machines = machines;
@@ -97,7 +99,7 @@ final class PilotRun {
             .atMost(TIMEOUT)
             .until(
                 () -> Instant.now().getEpochSecond(), time -> kea.run(history + time).exit() == 0);
-    releaseFirstPrefix();
+    relay(1, RawDhcpMessage.RELEASE);
     await().atMost(TIMEOUT).until(() -> kea.run("bindery lease find 2001:db8:8::1").exit() == 4);
 
     followMovePage();
@@ -170,50 +172,25 @@ final class PilotRun {
   }
 
   // A Rebind needs no server DUID, and Kea grants a new prefix for it.
-  private static void grantPrefix(int client) throws IOException {
-    relay(client, "06000001" + option(1, duid(client)) + option(25, IA_HEADER));
-  }
-
-  private void releaseFirstPrefix() throws IOException {
-    String server = kea.runChecked("cat /var/lib/kea/kea-dhcp6-serverid").strip().replace(":", "");
-    String prefix = option(26, "0".repeat(16) + "40" + "20010db80008" + "0".repeat(20));
-    relay(1, "08000002" + option(1, duid(1)) + option(2, server) + option(25, IA_HEADER + prefix));
+  private void grantPrefix(int client) throws IOException {
+    relay(client, RawDhcpMessage.REBIND);
   }
 
   private static String duid(int client) {
     return "0003000102005e2000%02x".formatted(client);
   }
 
-  private static String option(int code, String hex) {
-    return "%04x%04x%s".formatted(code, hex.length() / 2, hex);
-  }
-
   /** Relays a client's message to Kea, and waits for the reply. */
-  private static void relay(int client, String hex) throws IOException {
-    byte[] message = HexFormat.of().parseHex(hex);
-    ByteBuffer relayed =
-        ByteBuffer.allocate(256)
-            .put((byte) 12)
-            .put((byte) 0)
-            .put(InetAddress.getByName(LINK).getAddress())
-            .put(InetAddress.getByName("fe80::" + client).getAddress())
-            .putShort((short) 9)
-            .putShort((short) message.length)
-            .put(message);
-    try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(ROUTER, 547))) {
-      socket.setSoTimeout(1_000);
-      await()
-          .atMost(TIMEOUT)
-          .ignoreExceptions()
-          .untilAsserted(
-              () -> {
-                socket.send(
-                    new DatagramPacket(
-                        relayed.array(),
-                        relayed.position(),
-                        new InetSocketAddress("2001:db8:ff::1", 547)));
-                socket.receive(new DatagramPacket(new byte[1_500], 1_500));
-              });
+  private void relay(int number, int type) throws IOException {
+    DhcpClient client =
+        clients.computeIfAbsent(number, key -> new DhcpClient(duid(key), List.of(Ia.prefix(1))));
+    SimulatedRelayHop hop =
+        new SimulatedRelayHop(
+            SimulatedRelayHop.parseAddress(LINK),
+            SimulatedRelayHop.parseAddress("fe80::" + number),
+            new byte[0]);
+    try (DhcpTransport transport = DhcpTransport.ofRelay(ROUTER, List.of("2001:db8:ff::1"))) {
+      client.accept(transport.exchange(client.message(type).via(List.of(hop))));
     }
   }
 }

@@ -48,6 +48,11 @@ public final class DhcpTransport implements AutoCloseable {
     if (RELAYS_WITH_ADDRESS.add(number)) {
       SystemCommands.run("ip address replace " + address + "/128 dev lo nodad");
     }
+    return ofRelay(address, servers);
+  }
+
+  /** Opens the socket of a relay at an address that this host already has. */
+  public static DhcpTransport ofRelay(String address, List<String> servers) throws IOException {
     return new DhcpTransport(address, SERVER_PORT, servers);
   }
 
