@@ -14,6 +14,11 @@ maven_on_build=("${maven[@]}" jar:jar jar:test-jar)
 
 system_tests=(-pl deploy -am -Dfailsafe.failIfNoSpecifiedTests=false failsafe:integration-test failsafe:verify)
 
+# For drills whose tests have their own namespaces, and spend much of their time waiting.
+parallel=-Djunit.jupiter.execution.parallel
+two_at_a_time=("$parallel.enabled=true" "$parallel.mode.default=concurrent" "$parallel.config.strategy=fixed"
+  "$parallel.config.fixed.parallelism=2" "$parallel.config.fixed.max-pool-size=2")
+
 # Failsafe would add the failures of an earlier run to the next one.
 forget_system_test_results() {
   rm -f deploy/target/failsafe-reports/failsafe-summary.xml

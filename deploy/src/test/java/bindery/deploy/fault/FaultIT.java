@@ -4,10 +4,12 @@ import bindery.deploy.testbed.process.NamespaceRunner;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Injects a short, fixed sequence of faults in every build. {@code deploy/fault} runs longer ones.
  */
+@Isolated("its load needs the whole machine")
 final class FaultIT {
   private static final int FAULTS = Integer.getInteger("fault.count", 15);
   private static final long SEED = Long.getLong("fault.seed", 20_261_128);
