@@ -38,6 +38,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   @Test
   void restartOfTheStandby_doesNotRestoreTheLease() {
+    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
     SimulatedLease reserved = replaceOnFirstServer();
 
     simulation.restartServer(1);
@@ -106,6 +107,24 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     second.put(older);
     bothHold(newer);
     simulation.reconcile(0);
+    assertLeases(older, newer);
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {LevelRules.LEVEL_OF_DOUBT, BindingStore.LEVEL_SUPPORTED})
+  void grantOfAPartitionedServer_outlastsTheEndOfAnotherClientsLease(int level) {
+    simulation.cluster.setLevel(level);
+    simulation.servers.forEach(kea -> kea.unsentUpdates++);
+    SimulatedLease ofOtherClient = lease(1, 5).withClient(3);
+    SimulatedLease older = lease(1, 10);
+    SimulatedLease newer = lease(2, 0).withClient(1);
+    report(ofOtherClient);
+    reportDeleted(ofOtherClient);
+    second.put(older);
+    grant(newer);
+
+    simulation.reconcile(0);
+
     assertLeases(older, newer);
   }
 }

@@ -205,14 +205,11 @@ public final class LeaseCorrector {
    * Returns whether one server has replaced the lease, and its partner has only an old copy. Kea
    * reports no deletion when a reservation changes a client's prefix. If the servers have been
    * apart since the grant, the first may never have known the lease, so the client may still use
-   * it. That is no reason to restore a grant that the cluster has already ended: the servers are
-   * also apart during every restart.
+   * it.
    */
   private boolean isReplaced(KeaLease held, ConflictQueue.Entry entry, LeaseLookup found)
       throws MalformedLeaseException {
-    Conflict stored = entry.conflict();
-    boolean hasEnded = stored.getClient().isEmpty() && stored.getCltt() >= held.cltt();
-    if (!hasEnded && unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
+    if (unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
       return false;
     }
     Set<KeaServer> holders = found.get(entry.key()).byServer().keySet();
