@@ -155,8 +155,6 @@ def answering(home, leases, relays):
         "subnet6": [subnet(relay) for relay in range(relays)],
         "hooks-libraries": [hook("lease_query", requesters=["::1"], advanced={
             "bulk-query-enabled": True, "extended-info-tables-enabled": True, "lease-query-ip": "::1", "lease-query-tcp-port": LEASEQUERY_PORT,
-            # Kea counts a connection for a moment after its end, and closes those beyond the limit.
-            "max-requester-connections": 1000,
             # A tenth faster than the 100 it has by itself, and than 10,000.
             "max-leases-per-fetch": 1000})]},
         leases=leases)
