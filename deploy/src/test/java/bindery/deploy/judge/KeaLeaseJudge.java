@@ -64,6 +64,8 @@ public final class KeaLeaseJudge {
       leases.addGrants(load.lastGrantRemoteIds());
       leases.disputeEndsInProgress(load.unansweredEnds(), killedAt);
     }
+    leases.disputeReplaced(
+        new ReplacedLeases(loads.stream().flatMap(load -> load.leaseEvents().stream()).toList()));
     if (skewedFrom > 0) {
       leases.allowClockSkew(skewSeconds, skewedFrom, skewedTo);
     }

@@ -49,7 +49,7 @@ public final class KeaLeaseSnapshot {
    * @param remoteIds its remote-IDs in hexadecimal, each including its enterprise number
    * @param isDisputed whether another server reports, for the same second, that the lease ended or
    *     has another holder; or that another holder has ended it since; or a dead server may have
-   *     ended it
+   *     ended it; or its client has released and replaced it
    * @param clockSkew how many seconds the granting server's clock may have been ahead; a node
    *     returns no more lifetime than the client was granted
    */
@@ -192,6 +192,13 @@ public final class KeaLeaseSnapshot {
                     lease.cltt() <= sentAt.getEpochSecond() ? lease.disputed() : lease);
           }
         });
+  }
+
+  /** Marks as disputed each old copy of a lease that its client has released and replaced. */
+  void disputeReplaced(ReplacedLeases replaced) {
+    leases.replaceAll(
+        (key, lease) ->
+            replaced.contains(lease.client(), key, lease.cltt()) ? lease.disputed() : lease);
   }
 
   /**

@@ -60,6 +60,14 @@ final class KeaPairLong {
     run(directory, version, "hub-and-spoke", "death/connector", "cut/calm", "old-file/node");
   }
 
+  // Kea 2.2 deletes a released lease, so nothing ends the stopped server's copy. After the outage,
+  // both servers have it.
+  @Test
+  void hotStandby_releasesMissedByStandbyAndFeeders_nodesMatchKea(@TempDir Path directory)
+      throws Exception {
+    run(directory, "bookworm", "hot-standby", "maintenance/connectors-anew", "outage/calm");
+  }
+
   @Test
   void hotStandby_separateDatabases_nodesMatchKea(@TempDir Path directory) throws Exception {
     List<String> pair = List.of(KeaVersion.installedSuite().toString(), "hot-standby", "DATABASE");

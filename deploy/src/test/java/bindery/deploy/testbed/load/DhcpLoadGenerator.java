@@ -10,8 +10,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
@@ -26,6 +28,9 @@ public final class DhcpLoadGenerator implements AutoCloseable {
   private static final Duration EXCHANGES_TIMEOUT = Duration.ofMinutes(2);
   private static final long STOP_TIMEOUT_SECONDS = 60;
 
+  // A load on an HA pair needs over four minutes for this many.
+  private static final int LEASE_EVENTS_MAX = 100_000;
+
   private final long intervalNanos;
   private final LongAdder served = new LongAdder();
   private final LongAdder abandoned = new LongAdder();
@@ -34,6 +39,7 @@ public final class DhcpLoadGenerator implements AutoCloseable {
   private final Set<String> returnedClients = ConcurrentHashMap.newKeySet();
   private final Map<String, Set<String>> lastGrantRemoteIds = new ConcurrentHashMap<>();
   private final Map<String, Instant> unansweredEnds = new ConcurrentHashMap<>();
+  private final Queue<LeaseEvent> leaseEvents = new LinkedBlockingQueue<>(LEASE_EVENTS_MAX);
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
   private volatile @Nullable Throwable failure;
@@ -168,6 +174,21 @@ public final class DhcpLoadGenerator implements AutoCloseable {
   /** Returns the remote-IDs of each client's last grant, by hexadecimal DUID. */
   public Map<String, Set<String>> lastGrantRemoteIds() {
     return Map.copyOf(lastGrantRemoteIds);
+  }
+
+  void recordLeaseEvents(LeaseEvent.Type type, LoadClient client, List<DhcpLease> leases) {
+    long now = Instant.now().getEpochSecond();
+    for (DhcpLease lease : leases) {
+      LeaseEvent event = new LeaseEvent(type, client.dhcp().duid(), lease, now);
+      while (!leaseEvents.offer(event)) {
+        leaseEvents.poll();
+      }
+    }
+  }
+
+  /** Returns the clients' latest grants and releases, oldest first. */
+  public List<LeaseEvent> leaseEvents() {
+    return List.copyOf(leaseEvents);
   }
 
   public void fail(Throwable cause) {

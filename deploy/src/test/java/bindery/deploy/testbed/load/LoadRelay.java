@@ -99,8 +99,7 @@ final class LoadRelay implements Runnable {
     }
     List<RawDhcpOption> reply = exchange(client.buildSolicit());
     if (!reply.isEmpty()) {
-      load.recordGrant(client);
-      maybeCheck(client, client.applyReply(reply), List.of());
+      acceptGrant(client, reply);
     }
   }
 
@@ -111,11 +110,16 @@ final class LoadRelay implements Runnable {
       reply = exchange(client.buildMessage(RawDhcpMessage.REBIND, leases), MAX_ATTEMPTS);
     }
     if (!reply.isEmpty()) {
-      List<DhcpLease> granted = client.applyReply(reply);
       client.confirmMove();
-      load.recordGrant(client);
-      maybeCheck(client, granted, List.of());
+      acceptGrant(client, reply);
     }
+  }
+
+  private void acceptGrant(LoadClient client, List<RawDhcpOption> reply) throws IOException {
+    List<DhcpLease> granted = client.applyReply(reply);
+    load.recordGrant(client);
+    load.recordLeaseEvents(LeaseEvent.Type.GRANT, client, granted);
+    maybeCheck(client, granted, List.of());
   }
 
   // A server ignores messages for its dead partner, and the relay's other clients wait meanwhile.
@@ -134,6 +138,9 @@ final class LoadRelay implements Runnable {
     List<RawDhcpOption> reply = exchange(client.buildMessage(type, leases), attemptsAtOwnServer());
     client.drop(leases);
     load.recordRelease(client);
+    if (type == RawDhcpMessage.RELEASE) {
+      load.recordLeaseEvents(LeaseEvent.Type.RELEASE, client, leases);
+    }
     // Kea rejects a retransmission at once, while the first message still waits for the partner.
     if (timeouts > timeoutsBefore) {
       leases.forEach(lease -> load.recordUnansweredEnd(lease.key(), sentAt));
