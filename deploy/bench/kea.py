@@ -74,6 +74,7 @@ class Kea:
         """`port` is the one of DHCPv6; `leases` a lease file to begin with."""
         self.home = home
         self.lines = self.counted_bytes = 0
+        os.makedirs(os.path.join(ROOT, "dev"), exist_ok=True)
         mounts = []
         for place in ("etc", "var/lib", "run"):
             own = os.path.join(home, place.replace("/", "-"))

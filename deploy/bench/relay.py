@@ -47,7 +47,7 @@ def has_error(message):
     return any(code == STATUS and data[:2] != bytes(2) for code, data in options(message[4:]))
 
 
-def answer(server, query, source=None):
+def answer(server, query, source=None, linger_seconds=0):
     """The messages that a server answers a query with, DONE the last, and the seconds from connect to it."""
     messages = []
     begun = time.monotonic()
@@ -59,7 +59,9 @@ def answer(server, query, source=None):
                 if not messages and has_error(message):
                     raise SystemExit(f"Error: {server[0]}:{server[1]} refuses the query: {message!r}")
                 messages.append(message)
-    return messages, time.monotonic() - begun
+        seconds = time.monotonic() - begun
+        time.sleep(linger_seconds)
+    return messages, seconds
 
 
 def leases_in(messages):
@@ -78,9 +80,11 @@ def leases_of_relay(node, source="127.0.0.1"):
 class Question:
     """All bindings of a relay, asked for again and again by a client that costs next to nothing: it knows from the first answer how long the others are, and looks at their end alone."""
 
-    def __init__(self, server, relay_id=RELAY_ID):
+    def __init__(self, server, relay_id=RELAY_ID, linger_seconds=0):
+        """Each connection stays open for `linger_seconds` after its answer. That time is not measured."""
+        self.linger_seconds = linger_seconds
         self.server, self.query = server, by_relay(relay_id)
-        messages, _ = answer(server, self.query)
+        messages, _ = answer(server, self.query, linger_seconds=linger_seconds)
         self.leases = len(leases_in(messages))
         self.octets = sum(2 + len(message) for message in messages)
         self.end = messages[-1]
@@ -99,6 +103,7 @@ class Question:
                 if size == 0:
                     break
             seconds = time.perf_counter() - begun
+            time.sleep(self.linger_seconds)
         # The last piece may be shorter than DONE, which is then in two.
         if left != 0 or not self.end.endswith(self.buffer[max(0, size - len(self.end)):size]):
             raise SystemExit(f"Error: an answer of {self.server[0]}:{self.server[1]} was {-left} octets longer than the first one, of {self.octets}, or ended otherwise")
