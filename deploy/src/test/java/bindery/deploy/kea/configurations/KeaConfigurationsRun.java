@@ -40,7 +40,6 @@ final class KeaConfigurationsRun {
 
   private KeaConfigurationsRun(KeaServer kea, List<FedNode> nodes) {
     this.kea = kea;
-
     this.nodes = nodes;
   }
 
@@ -91,6 +90,8 @@ final class KeaConfigurationsRun {
 
     network.change(4);
     kea.reload(config(networks));
+    // Clients may end the outdated leases at once, but a resync still reads their old rows.
+    recordOutdatedLeases(network, new NetworkJudge(kea, network, clients));
     act(network, clients, random);
     NetworkJudge judge = judge("seed " + seed + ", reload", network, clients);
     judgeRoutes("seed " + seed + ", routes", network, judge);
@@ -145,7 +146,7 @@ final class KeaConfigurationsRun {
   private NetworkJudge judge(String phase, GeneratedNetwork network, List<GeneratedClient> clients)
       throws Exception {
     NetworkJudge judge = new NetworkJudge(kea, network, clients);
-    hasOutdatedLeases |= network.hasReusedIds() || judge.uncertainLinks() > 0;
+    recordOutdatedLeases(network, judge);
     for (FedNode node : nodes) {
       try {
         await()
@@ -162,6 +163,10 @@ final class KeaConfigurationsRun {
         "%s: judged %d leases in %d subnets; %d may be on any link%n",
         phase, judge.leases(), network.subnets().size(), judge.uncertainLinks());
     return judge;
+  }
+
+  private void recordOutdatedLeases(GeneratedNetwork network, NetworkJudge judge) {
+    hasOutdatedLeases |= network.hasReusedIds() || judge.uncertainLinks() > 0;
   }
 
   private List<String> differences(NetworkJudge judge, FedNode node) throws IOException {
