@@ -75,11 +75,16 @@ final class FlowControlTest {
     for (Replica follower : followers()) {
       blockApply(follower);
     }
+    List<CompletableFuture<Result>> results = new ArrayList<>();
     await()
         .atMost(TestCluster.TIMEOUT)
         .until(
             () -> {
-              var unused = leader().propose(TestCluster.paddedCommand(ENTRY_BYTES));
+              // Proposals also wait for those in flight, but such a queue drains by itself.
+              long pending = results.stream().filter(result -> !result.isDone()).count();
+              if (pending <= leader().flowControl().waiting()) {
+                results.add(leader().propose(TestCluster.paddedCommand(ENTRY_BYTES)));
+              }
               return leader().flowControl().waiting() > 2;
             });
   }
