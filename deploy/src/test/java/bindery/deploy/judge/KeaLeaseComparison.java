@@ -91,8 +91,10 @@ public final class KeaLeaseComparison {
     return System.currentTimeMillis() / 1_000;
   }
 
-  private boolean mustBeReturned(KeaLeaseSnapshot.Lease lease) {
-    return !lease.isDisputed() && lease.isValidAt(now() + TOLERANCE_SECONDS + lease.clockSkew());
+  private boolean mustBeReturned(String key, KeaLeaseSnapshot.Lease lease) {
+    return !lease.isDisputed()
+        && !keaLeases.isReplaced(key, lease)
+        && lease.isValidAt(now() + TOLERANCE_SECONDS + lease.clockSkew());
   }
 
   private boolean mayBeReturned(KeaLeaseSnapshot.Lease lease) {
@@ -156,7 +158,7 @@ public final class KeaLeaseComparison {
         .forEach(
             (key, lease) -> {
               compared++;
-              if (mustBeReturned(lease) && !seen.contains(key)) {
+              if (mustBeReturned(key, lease) && !seen.contains(key)) {
                 differences.add("missing: " + key + ", " + lease);
               }
             });
@@ -238,7 +240,7 @@ public final class KeaLeaseComparison {
     for (Map.Entry<String, KeaLeaseSnapshot.Lease> entry : expected.entrySet()) {
       KeaLeaseSnapshot.Lease lease = entry.getValue();
       boolean isExpected = matchesQuery.test(lease);
-      if (isExpected && mustBeReturned(lease) && !actual.contains(entry.getKey())) {
+      if (isExpected && mustBeReturned(entry.getKey(), lease) && !actual.contains(entry.getKey())) {
         differences.add("missing by " + query + ": " + entry.getKey() + ", " + lease);
       }
       if (!isExpected && !keaLeases.isPartial() && actual.contains(entry.getKey())) {

@@ -8,15 +8,12 @@ import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.model.LineLimit;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
@@ -28,14 +25,11 @@ public final class KeaLeaseJudge {
   private static final Duration CONVERGENCE_TIMEOUT = Duration.ofMinutes(5);
 
   private static final Duration DIFFERENCE_LOG_INTERVAL = Duration.ofSeconds(20);
-  private static final int MATCHES_KEPT = 5;
 
   private final Testbed testbed;
   private final List<KeaServer> authoritative;
   private final List<DhcpLoadGenerator> loads = new CopyOnWriteArrayList<>();
   private final Map<KeaServer, JsonNode> lastResponses = new ConcurrentHashMap<>();
-  // The servers' responses at each match, to explain a later difference.
-  private final Map<Instant, List<JsonNode>> earlierResponses = new ConcurrentSkipListMap<>();
   private volatile boolean hasOutdatedServer;
   private volatile Instant killedAt = Instant.EPOCH;
   private volatile long skewSeconds;
@@ -64,7 +58,7 @@ public final class KeaLeaseJudge {
       leases.addGrants(load.lastGrantRemoteIds());
       leases.disputeEndsInProgress(load.unansweredEnds(), killedAt);
     }
-    leases.disputeReplaced(
+    leases.setReplaced(
         new ReplacedLeases(loads.stream().flatMap(load -> load.leaseEvents().stream()).toList()));
     if (skewedFrom > 0) {
       leases.allowClockSkew(skewSeconds, skewedFrom, skewedTo);
@@ -125,9 +119,12 @@ public final class KeaLeaseJudge {
               });
     } catch (org.awaitility.core.ConditionTimeoutException e) {
       String differences = String.valueOf(e.getMessage());
-      Map<Instant, List<List<JsonNode>>> earlier = new TreeMap<>();
-      earlierResponses.forEach(
-          (time, responses) -> earlier.put(time, namedIn(differences, responses)));
+      List<List<JsonNode>> versions =
+          authoritative.stream()
+              .filter(lastResponses::containsKey)
+              .map(lastResponses::get)
+              .map(response -> KeaLeaseSnapshot.namedIn(differences, response))
+              .toList();
       List<String> ends =
           loads.stream()
               .flatMap(load -> load.unansweredEnds().entrySet().stream())
@@ -135,25 +132,11 @@ public final class KeaLeaseJudge {
               .map(end -> end.getKey() + " at " + end.getValue())
               .toList();
       throw new AssertionError(
-          "%s Each server has: %s Earlier, they had: %s Released or declined without a reply: %s"
-              .formatted(differences, namedIn(differences, responses()), earlier, ends),
+          "%s Each server has: %s Released or declined without a reply: %s"
+              .formatted(differences, versions, ends),
           e);
     }
-    earlierResponses.put(Instant.now(), responses());
-    if (earlierResponses.size() > MATCHES_KEPT) {
-      earlierResponses.remove(earlierResponses.keySet().iterator().next());
-    }
     return keaLeases().leases().size();
-  }
-
-  private List<JsonNode> responses() {
-    return authoritative.stream()
-        .map(server -> lastResponses.getOrDefault(server, MissingNode.getInstance()))
-        .toList();
-  }
-
-  private static List<List<JsonNode>> namedIn(String text, List<JsonNode> responses) {
-    return responses.stream().map(response -> KeaLeaseSnapshot.namedIn(text, response)).toList();
   }
 
   // A node that does not answer yet counts as a difference.

@@ -37,6 +37,7 @@ public final class KeaLeaseSnapshot {
   private final long takenAt;
   private final Map<String, Lease> leases = new TreeMap<>();
   private final Map<String, Set<String>> lastGrantRemoteIds = new HashMap<>();
+  private ReplacedLeases replaced = new ReplacedLeases(List.of());
   private boolean isPartial;
 
   /**
@@ -49,7 +50,7 @@ public final class KeaLeaseSnapshot {
    * @param remoteIds its remote-IDs in hexadecimal, each including its enterprise number
    * @param isDisputed whether another server reports, for the same second, that the lease ended or
    *     has another holder; or that another holder has ended it since; or a dead server may have
-   *     ended it; or its client has released and replaced it
+   *     ended it
    * @param clockSkew how many seconds the granting server's clock may have been ahead; a node
    *     returns no more lifetime than the client was granted
    */
@@ -194,11 +195,13 @@ public final class KeaLeaseSnapshot {
         });
   }
 
-  /** Marks as disputed each old copy of a lease that its client has released and replaced. */
-  void disputeReplaced(ReplacedLeases replaced) {
-    leases.replaceAll(
-        (key, lease) ->
-            replaced.contains(lease.client(), key, lease.cltt()) ? lease.disputed() : lease);
+  void setReplaced(ReplacedLeases replaced) {
+    this.replaced = replaced;
+  }
+
+  /** Returns whether this is an old copy of a lease that its client has released and replaced. */
+  boolean isReplaced(String key, Lease lease) {
+    return replaced.contains(lease.client(), key, lease.cltt());
   }
 
   /**

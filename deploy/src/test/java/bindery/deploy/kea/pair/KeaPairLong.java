@@ -60,8 +60,7 @@ final class KeaPairLong {
     run(directory, version, "hub-and-spoke", "death/connector", "cut/calm", "old-file/node");
   }
 
-  // Kea 2.2 deletes a released lease, so nothing ends the stopped server's copy. After the outage,
-  // both servers have it.
+  // Kea 2.2 deletes a released lease, so nothing ends the stopped server's copy.
   @Test
   void hotStandby_releasesMissedByStandbyAndFeeders_nodesMatchKea(@TempDir Path directory)
       throws Exception {
