@@ -250,7 +250,11 @@ public final class Cluster implements AutoCloseable {
     };
     await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(() -> assertThat(program.run(query).lines()).hasSize(count));
+        .untilAsserted(
+            () -> {
+              PackagedProgram.CommandResult answer = program.run(query);
+              assertThat(answer.lines()).as(() -> answer.err() + logTails()).hasSize(count);
+            });
   }
 
   /** Returns the last lines of the log of each node and feeder. */
