@@ -2,6 +2,7 @@ package bindery.raft.ratis;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -58,6 +59,10 @@ public final class FollowerAppenders {
    */
   public void suspend(Duration duration) {
     suspendedUntilNanos = System.nanoTime() + duration.toNanos();
+  }
+
+  List<FollowerInfo> followers() {
+    return running.stream().map(FollowerAppender::getFollower).toList();
   }
 
   boolean isSuspended() {

@@ -1,5 +1,10 @@
 package bindery.raft.ratis;
 
+import static bindery.raft.ratis.RatisInternals.field;
+import static bindery.raft.ratis.RatisInternals.incompatible;
+import static bindery.raft.ratis.RatisInternals.method;
+import static bindery.raft.ratis.RatisInternals.type;
+
 import java.io.File;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
@@ -46,7 +51,7 @@ final class LogEntryEvictor {
   private static final long SWEEP_EVERY_BYTES = RatisProperties.SEGMENT_BYTES_MAX / 2;
 
   private static final Field TRANSACTIONS =
-      field(type("org.apache.ratis.server.impl.RaftServerImpl"), "transactionManager");
+      field(type("server.impl.RaftServerImpl"), "transactionManager");
   private static final Method REMOVE = method(TRANSACTIONS.getType(), "remove", TermIndex.class);
   private static final Field CACHE = field(SegmentedRaftLog.class, "cache");
   private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
@@ -132,38 +137,5 @@ final class LogEntryEvictor {
       }
     }
     return false;
-  }
-
-  private static Class<?> type(String name) {
-    try {
-      return Class.forName(name);
-    } catch (ClassNotFoundException e) {
-      throw incompatible(e);
-    }
-  }
-
-  private static Field field(Class<?> type, String name) {
-    try {
-      Field field = type.getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (NoSuchFieldException e) {
-      throw incompatible(e);
-    }
-  }
-
-  private static Method method(Class<?> type, String name, Class<?>... parameters) {
-    try {
-      Method method = type.getDeclaredMethod(name, parameters);
-      method.setAccessible(true);
-      return method;
-    } catch (NoSuchMethodException e) {
-      throw incompatible(e);
-    }
-  }
-
-  private static IllegalStateException incompatible(ReflectiveOperationException cause) {
-    return new IllegalStateException(
-        "cannot evict log entries from the heap (expected the internals of Ratis 3.3.0)", cause);
   }
 }

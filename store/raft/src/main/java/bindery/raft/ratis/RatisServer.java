@@ -55,14 +55,17 @@ public final class RatisServer implements Leadership {
   private final RaftServer server;
   private final RaftGroupId group;
   private final Path directory;
+  private final FollowerAppenders appenders;
   private final SnapshotExecutor snapshots;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
-  private RatisServer(RaftServer server, RaftGroupId group, Path directory) {
+  private RatisServer(
+      RaftServer server, RaftGroupId group, Path directory, FollowerAppenders appenders) {
     this.server = server;
     this.group = group;
     this.directory = directory;
+    this.appenders = appenders;
     this.snapshots = new SnapshotExecutor(server, group);
   }
 
@@ -112,7 +115,7 @@ public final class RatisServer implements Leadership {
             .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
-    return new RatisServer(server, group, directory.log());
+    return new RatisServer(server, group, directory.log(), appenders);
   }
 
   private static RaftPeer peer(Member member) {
@@ -145,6 +148,7 @@ public final class RatisServer implements Leadership {
               directory, FutureFailure.root(e)),
           e);
     }
+    RatisLearners.preventPromotionDeadlock(division());
   }
 
   /**
@@ -247,6 +251,7 @@ public final class RatisServer implements Leadership {
    * Ratis first catches up new members, for as long as they make progress.
    */
   public CompletableFuture<RaftClientReply> setMembers(List<Member> before, List<Member> after) {
+    RatisLearners.markMembersJoined(division(), appenders.followers());
     SetConfigurationRequest.Arguments change =
         SetConfigurationRequest.Arguments.newBuilder()
             .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)

@@ -1,5 +1,9 @@
 package bindery.raft.ratis;
 
+import static bindery.raft.ratis.RatisInternals.field;
+import static bindery.raft.ratis.RatisInternals.read;
+import static bindery.raft.ratis.RatisInternals.type;
+
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.util.Objects;
@@ -17,11 +21,16 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the private fields of Ratis 3.3.0's gRPC transport, for which Ratis has no API. */
 final class RatisTransport {
-  private static final Field EVENT_LOOP = field("GrpcServicesImpl", "clientWorkers");
-  private static final Field MAIN_CHANNEL = field("GrpcServerProtocolClient", "channel");
-  private static final Field HEARTBEAT_CHANNEL = field("GrpcServerProtocolClient", "hbChannel");
-  private static final Field STREAMS = field("GrpcLogAppender", "appendLogRequestObserver");
-  private static final Field ENTRY_STREAM = field("GrpcLogAppender$StreamObservers", "appendLog");
+  private static final Field EVENT_LOOP =
+      field(type("grpc.server.GrpcServicesImpl"), "clientWorkers");
+  private static final Field MAIN_CHANNEL =
+      field(type("grpc.server.GrpcServerProtocolClient"), "channel");
+  private static final Field HEARTBEAT_CHANNEL =
+      field(type("grpc.server.GrpcServerProtocolClient"), "hbChannel");
+  private static final Field STREAMS =
+      field(type("grpc.server.GrpcLogAppender"), "appendLogRequestObserver");
+  private static final Field ENTRY_STREAM =
+      field(type("grpc.server.GrpcLogAppender$StreamObservers"), "appendLog");
 
   /** Holds the two channels to a member. The main one carries log entries and votes. */
   record Channels(ManagedChannel main, ManagedChannel heartbeats) {
@@ -63,26 +72,5 @@ final class RatisTransport {
   static @Nullable CallStreamObserver<?> entryStream(GrpcLogAppender appender) {
     Object streams = read(STREAMS, appender);
     return streams == null ? null : (CallStreamObserver<?>) read(ENTRY_STREAM, streams);
-  }
-
-  private static Field field(String className, String name) {
-    try {
-      Field field =
-          Class.forName(GrpcLogAppender.class.getPackageName() + "." + className)
-              .getDeclaredField(name);
-      field.setAccessible(true);
-      return field;
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(
-          "cannot find " + className + "." + name + " (expected the internals of Ratis 3.3.0)", e);
-    }
-  }
-
-  private static @Nullable Object read(Field field, Object owner) {
-    try {
-      return field.get(owner);
-    } catch (IllegalAccessException e) {
-      throw new IllegalStateException("cannot read " + field, e);
-    }
   }
 }

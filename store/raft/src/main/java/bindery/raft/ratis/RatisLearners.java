@@ -1,0 +1,71 @@
+package bindery.raft.ratis;
+
+import static bindery.raft.ratis.RatisInternals.field;
+import static bindery.raft.ratis.RatisInternals.incompatible;
+import static bindery.raft.ratis.RatisInternals.method;
+import static bindery.raft.ratis.RatisInternals.type;
+
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+
+/** Works around faults in Ratis 3.3.0's handling of learners, which it calls listeners. */
+final class RatisLearners {
+  private static final Field ROLE = field(type("server.impl.RaftServerImpl"), "role");
+  private static final Method ELECTION_TIMER = method(ROLE.getType(), "getFollowerState");
+  private static final Field TIMER_STOPPED = field(type("server.impl.FollowerState"), "stopped");
+  private static final Method CATCH_UP = method(type("server.impl.FollowerInfoImpl"), "catchUp");
+
+  private RatisLearners() {}
+
+  /**
+   * Keeps this node's promotion from waiting for its election timer. Call it after each start: a
+   * node becomes a learner only then, and keeps that timer until it is promoted.
+   *
+   * <p>Ratis waits for the timer's thread while it holds the server's lock, which that thread takes
+   * at every tick. The wait is unnecessary, because a stopped timer starts no election.
+   */
+  static void preventPromotionDeadlock(RaftServer.Division division) {
+    if (!division.getInfo().isListener()) {
+      return;
+    }
+    try {
+      Optional<?> timer = (Optional<?>) ELECTION_TIMER.invoke(ROLE.get(division));
+      if (timer.isPresent()) {
+        ((CompletableFuture<?>) TIMER_STOPPED.get(timer.get())).complete(null);
+      }
+    } catch (ReflectiveOperationException e) {
+      throw incompatible(e);
+    }
+  }
+
+  /**
+   * Records on a leader that its members have finished joining, which a new leader would assume.
+   * Call it before each membership change.
+   *
+   * <p>Ratis never records this for a learner that it has added, even after the promotion. The next
+   * addition would wait for that member too, and stop replicating to it if the addition fails.
+   */
+  static void markMembersJoined(RaftServer.Division division, List<FollowerInfo> followers) {
+    // Ratis checks the progress of joining nodes under this lock.
+    synchronized (division) {
+      RaftConfiguration members = division.getRaftConf();
+      try {
+        for (FollowerInfo follower : followers) {
+          if (members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+              != null) {
+            CATCH_UP.invoke(follower);
+          }
+        }
+      } catch (ReflectiveOperationException e) {
+        throw incompatible(e);
+      }
+    }
+  }
+}

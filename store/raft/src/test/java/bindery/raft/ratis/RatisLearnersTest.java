@@ -1,0 +1,117 @@
+package bindery.raft.ratis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.base.DaemonThreads;
+import bindery.model.Member;
+import bindery.raft.TestCluster;
+import bindery.raft.model.MemberChange;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the workarounds for Ratis's handling of learners, on real replicas. */
+class RatisLearnersTest {
+  @Test
+  void promotion_whileElectionTimerWaitsForServerLock_completes(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
+      Member learner = cluster.joiningMember("promoted");
+      RaftServer.Division division = cluster.start(learner.name()).parts().ratis.division();
+      AppendEntriesRequestProto request = promotion(division, cluster.members().get(0), learner);
+      FutureTask<CompletableFuture<AppendEntriesReplyProto>> append =
+          new FutureTask<>(() -> appendWhileTimerIsBlocked(division, request));
+
+      new DaemonThreads("append").newThread(append).start();
+
+      assertThat(append).succeedsWithin(TestCluster.TIMEOUT);
+      assertThat(append.get())
+          .succeedsWithin(TestCluster.TIMEOUT)
+          .extracting(AppendEntriesReplyProto::getResult)
+          .isEqualTo(AppendEntriesReplyProto.AppendResult.SUCCESS);
+      // No leader is running, so the new voter's timer starts an election.
+      await().atMost(TestCluster.TIMEOUT).until(division.getInfo()::isCandidate);
+    }
+  }
+
+  // Ratis holds this lock during the append. Taking it earlier makes the rare overlap certain.
+  private static CompletableFuture<AppendEntriesReplyProto> appendWhileTimerIsBlocked(
+      RaftServer.Division division, AppendEntriesRequestProto request) throws Exception {
+    Thread timer =
+        Thread.getAllStackTraces().keySet().stream()
+            .filter(thread -> thread.getName().equals(division.getMemberId() + "-FollowerState"))
+            .findFirst()
+            .orElseThrow();
+    synchronized (division) {
+      await().atMost(TestCluster.TIMEOUT).until(() -> timer.getState() == Thread.State.BLOCKED);
+      return ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
+    }
+  }
+
+  private static AppendEntriesRequestProto promotion(
+      RaftServer.Division division, Member leader, Member learner) {
+    RaftConfigurationProto voters =
+        RaftConfigurationProto.newBuilder().addPeers(peer(leader)).addPeers(peer(learner)).build();
+    return AppendEntriesRequestProto.newBuilder()
+        .setServerRequest(
+            RaftRpcRequestProto.newBuilder()
+                .setRequestorId(peer(leader).getId())
+                .setReplyId(peer(learner).getId())
+                .setRaftGroupId(
+                    RaftGroupIdProto.newBuilder()
+                        .setId(division.getMemberId().getGroupId().toByteString())))
+        .setLeaderTerm(1)
+        .setLeaderCommit(-1)
+        .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(0).setConfigurationEntry(voters))
+        .build();
+  }
+
+  private static RaftPeerProto peer(Member member) {
+    return RaftPeer.newBuilder()
+        .setId(member.name())
+        .setAddress(member.address())
+        .build()
+        .getRaftPeerProto();
+  }
+
+  @Test
+  void replace_deadMemberThatTheSameLeaderAdded_succeeds(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+      String leader = cluster.leader();
+      Member first = cluster.joiningMember("n4");
+      cluster.start("n4");
+      change(cluster, leader, new MemberChange.Add("n4", first.address()));
+      change(cluster, leader, new MemberChange.Promote("n4"));
+      cluster.stop("n4");
+      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.lastSeenMillis(leader, "n4") > 5_000);
+      Member second = cluster.joiningMember("n5");
+      cluster.start("n5");
+
+      change(cluster, leader, new MemberChange.Replace("n4", "n5", second.address()));
+
+      assertThat(cluster.get(leader).parts().ratis.members())
+          .contains(new Member("n5", second.address()))
+          .extracting(Member::name)
+          .containsExactly("n1", "n2", "n5");
+    }
+  }
+
+  private static void change(TestCluster cluster, String via, MemberChange change)
+      throws Exception {
+    cluster.get(via).changeMembers(change).get(90, TimeUnit.SECONDS);
+  }
+}
