@@ -95,7 +95,7 @@ final class KeaChecksRun {
     awaitWarnings("Kea does not load the ha hook");
     grantPrefixes();
     awaitWarnings("check missed-grants of feeder kea-ha");
-    awaitWarnings("feeder kea-ha has not confirmed");
+    awaitWarnings("has no recent confirmation from its feeder kea-ha");
 
     reload(rightConfig(true, "other.csv"));
     grantPrefixes();
