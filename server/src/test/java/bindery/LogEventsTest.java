@@ -19,7 +19,8 @@ final class LogEventsTest {
   private static final Path PAGE = Checkout.file("docs", "logs.md");
   private static final Pattern CALL =
       Pattern.compile(
-          "\\b(?:LOG|logger)\\s*\\.(warn|error)\\(((?:\"(?:[^\"\\\\]|\\\\.)*\"|[^;\"])*);");
+          "\\b(?:LOG|logger)\\s*\\.(warn|error|log(?=\\(\\s*System\\.Logger\\.Level\\.ERROR))"
+              + "\\(((?:\"(?:[^\"\\\\]|\\\\.)*\"|[^;\"])*);");
   private static final Pattern EVENT = Pattern.compile("event=([a-z_-]*[a-z])(?![a-z_-]|\\{)");
   // Punctuation after an event name would become part of it when a line is split at spaces.
   private static final Pattern TRAILING_PUNCTUATION =
