@@ -1,13 +1,17 @@
 package bindery.raft.ratis;
 
-import static bindery.raft.ratis.RatisInternals.field;
-import static bindery.raft.ratis.RatisInternals.incompatible;
-import static bindery.raft.ratis.RatisInternals.method;
-import static bindery.raft.ratis.RatisInternals.type;
+import static bindery.raft.ratis.RatisInternals.CACHE_CLOSED_SEGMENTS;
+import static bindery.raft.ratis.RatisInternals.LOG_CACHE;
+import static bindery.raft.ratis.RatisInternals.LOG_EVICTION;
+import static bindery.raft.ratis.RatisInternals.SEGMENT_CONTAINS;
+import static bindery.raft.ratis.RatisInternals.SEGMENT_EVICT;
+import static bindery.raft.ratis.RatisInternals.SEGMENT_FILE;
+import static bindery.raft.ratis.RatisInternals.SEGMENT_HAS_CACHE;
+import static bindery.raft.ratis.RatisInternals.SEGMENT_LIST;
+import static bindery.raft.ratis.RatisInternals.SERVER_TRANSACTIONS;
+import static bindery.raft.ratis.RatisInternals.TRANSACTIONS_REMOVE;
 
 import java.io.File;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -18,9 +22,7 @@ import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.raftlog.segmented.LogSegment;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLog;
-import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogCache;
 import org.apache.ratis.util.AutoCloseableLock;
 import org.apache.ratis.util.AwaitToRun;
 
@@ -38,8 +40,7 @@ import org.apache.ratis.util.AwaitToRun;
  *       it evicts no replayed segment until a new segment is closed.
  * </ul>
  *
- * <p>Neither has a public API, so this class uses reflection. If a Ratis version lacks one of the
- * members, the class fails to load and no node starts.
+ * <p>Neither has a public API, so this class uses {@link RatisInternals}.
  *
  * <p>With eviction, a follower holds about five segments, whatever its lag, and an index of a few
  * hundred bytes per entry. A lagging follower reads each segment once more.
@@ -49,18 +50,6 @@ final class LogEntryEvictor {
   // only these.
   private static final int NEWEST_SEGMENTS = 2;
   private static final long SWEEP_EVERY_BYTES = RatisProperties.SEGMENT_BYTES_MAX / 2;
-
-  private static final Field TRANSACTIONS =
-      field(type("server.impl.RaftServerImpl"), "transactionManager");
-  private static final Method REMOVE = method(TRANSACTIONS.getType(), "remove", TermIndex.class);
-  private static final Field CACHE = field(SegmentedRaftLog.class, "cache");
-  private static final Field EVICTION = field(SegmentedRaftLog.class, "cacheEviction");
-  private static final Field CLOSED = field(SegmentedRaftLogCache.class, "closedSegments");
-  private static final Field SEGMENTS = field(CLOSED.getType(), "segments");
-  private static final Method HAS_CACHE = method(LogSegment.class, "hasCache");
-  private static final Method CONTAINS = method(LogSegment.class, "containsIndex", long.class);
-  private static final Method FILE = method(LogSegment.class, "getFile");
-  private static final Method EVICT = method(LogSegment.class, "evictCache");
 
   private final RaftServer.Division division;
   private final AtomicLong bytesSinceSweep = new AtomicLong();
@@ -74,47 +63,35 @@ final class LogEntryEvictor {
    * lock that the thread needs (RATIS-2719).
    */
   static void stopRatisEviction(RaftLog log) {
-    try {
-      ((AwaitToRun) EVICTION.get(log)).close();
-    } catch (ReflectiveOperationException e) {
-      throw incompatible(e);
-    }
+    ((AwaitToRun) LOG_EVICTION.read(log)).close();
   }
 
   /** Unregisters the entry's transaction. Ratis creates a new one when it applies the entry. */
   void dropTransaction(LogEntryProto entry) {
-    try {
-      REMOVE.invoke(TRANSACTIONS.get(division), TermIndex.valueOf(entry));
-    } catch (ReflectiveOperationException e) {
-      throw incompatible(e);
-    }
+    TRANSACTIONS_REMOVE.run(SERVER_TRANSACTIONS.read(division), TermIndex.valueOf(entry));
   }
 
   /** Counts an entry that is appended or applied, and evicts idle segments every few MiB. */
   void count(LogEntryProto entry) {
     if (bytesSinceSweep.addAndGet(entry.getSerializedSize()) >= SWEEP_EVERY_BYTES) {
       bytesSinceSweep.set(0);
-      try {
-        evictIdleSegments();
-      } catch (ReflectiveOperationException e) {
-        throw incompatible(e);
-      }
+      evictIdleSegments();
     }
   }
 
-  private void evictIdleSegments() throws ReflectiveOperationException {
+  private void evictIdleSegments() {
     long[] readers = nextReads();
     SegmentedRaftLog log = (SegmentedRaftLog) division.getRaftLog();
     // The lock keeps a truncation from renaming a segment between the check and the eviction.
     try (AutoCloseableLock lock = log.readLock()) {
       Objects.requireNonNull(lock, "the read lock of the Raft log is disabled");
-      List<?> closed = (List<?>) SEGMENTS.get(CLOSED.get(CACHE.get(log)));
+      List<?> closed = (List<?>) SEGMENT_LIST.read(CACHE_CLOSED_SEGMENTS.read(LOG_CACHE.read(log)));
       for (Object segment : closed.subList(0, Math.max(0, closed.size() - NEWEST_SEGMENTS))) {
         // A segment's file gets its final name only after all its entries are written.
-        if ((boolean) HAS_CACHE.invoke(segment)
+        if ((boolean) SEGMENT_HAS_CACHE.call(segment)
             && !containsAny(segment, readers)
-            && ((File) FILE.invoke(segment)).exists()) {
-          EVICT.invoke(segment);
+            && ((File) SEGMENT_FILE.call(segment)).exists()) {
+          SEGMENT_EVICT.run(segment);
         }
       }
     }
@@ -129,10 +106,9 @@ final class LogEntryEvictor {
         .toArray();
   }
 
-  private static boolean containsAny(Object segment, long[] indexes)
-      throws ReflectiveOperationException {
+  private static boolean containsAny(Object segment, long[] indexes) {
     for (long index : indexes) {
-      if ((boolean) CONTAINS.invoke(segment, index)) {
+      if ((boolean) SEGMENT_CONTAINS.call(segment, index)) {
         return true;
       }
     }

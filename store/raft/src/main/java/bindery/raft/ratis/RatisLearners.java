@@ -1,12 +1,10 @@
 package bindery.raft.ratis;
 
-import static bindery.raft.ratis.RatisInternals.field;
-import static bindery.raft.ratis.RatisInternals.incompatible;
-import static bindery.raft.ratis.RatisInternals.method;
-import static bindery.raft.ratis.RatisInternals.type;
+import static bindery.raft.ratis.RatisInternals.ELECTION_TIMER;
+import static bindery.raft.ratis.RatisInternals.ELECTION_TIMER_STOPPED;
+import static bindery.raft.ratis.RatisInternals.FOLLOWER_CATCH_UP;
+import static bindery.raft.ratis.RatisInternals.SERVER_ROLE;
 
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,11 +15,6 @@ import org.apache.ratis.server.leader.FollowerInfo;
 
 /** Works around faults in Ratis 3.3.0's handling of learners, which it calls listeners. */
 final class RatisLearners {
-  private static final Field ROLE = field(type("server.impl.RaftServerImpl"), "role");
-  private static final Method ELECTION_TIMER = method(ROLE.getType(), "getFollowerState");
-  private static final Field TIMER_STOPPED = field(type("server.impl.FollowerState"), "stopped");
-  private static final Method CATCH_UP = method(type("server.impl.FollowerInfoImpl"), "catchUp");
-
   private RatisLearners() {}
 
   /**
@@ -35,13 +28,9 @@ final class RatisLearners {
     if (!division.getInfo().isListener()) {
       return;
     }
-    try {
-      Optional<?> timer = (Optional<?>) ELECTION_TIMER.invoke(ROLE.get(division));
-      if (timer.isPresent()) {
-        ((CompletableFuture<?>) TIMER_STOPPED.get(timer.get())).complete(null);
-      }
-    } catch (ReflectiveOperationException e) {
-      throw incompatible(e);
+    Optional<?> timer = (Optional<?>) ELECTION_TIMER.call(SERVER_ROLE.read(division));
+    if (timer.isPresent()) {
+      ((CompletableFuture<?>) ELECTION_TIMER_STOPPED.read(timer.get())).complete(null);
     }
   }
 
@@ -56,15 +45,11 @@ final class RatisLearners {
     // Ratis checks the progress of joining nodes under this lock.
     synchronized (division) {
       RaftConfiguration members = division.getRaftConf();
-      try {
-        for (FollowerInfo follower : followers) {
-          if (members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-              != null) {
-            CATCH_UP.invoke(follower);
-          }
+      for (FollowerInfo follower : followers) {
+        if (members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+            != null) {
+          FOLLOWER_CATCH_UP.run(follower);
         }
-      } catch (ReflectiveOperationException e) {
-        throw incompatible(e);
       }
     }
   }

@@ -1,12 +1,12 @@
 package bindery.raft.ratis;
 
-import static bindery.raft.ratis.RatisInternals.field;
-import static bindery.raft.ratis.RatisInternals.read;
-import static bindery.raft.ratis.RatisInternals.type;
+import static bindery.raft.ratis.RatisInternals.APPENDER_STREAMS;
+import static bindery.raft.ratis.RatisInternals.CLIENT_EVENT_LOOP;
+import static bindery.raft.ratis.RatisInternals.ENTRY_STREAM;
+import static bindery.raft.ratis.RatisInternals.HEARTBEAT_CHANNEL;
+import static bindery.raft.ratis.RatisInternals.MAIN_CHANNEL;
 
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.grpc.server.GrpcServicesImpl;
@@ -21,17 +21,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the private fields of Ratis 3.3.0's gRPC transport, for which Ratis has no API. */
 final class RatisTransport {
-  private static final Field EVENT_LOOP =
-      field(type("grpc.server.GrpcServicesImpl"), "clientWorkers");
-  private static final Field MAIN_CHANNEL =
-      field(type("grpc.server.GrpcServerProtocolClient"), "channel");
-  private static final Field HEARTBEAT_CHANNEL =
-      field(type("grpc.server.GrpcServerProtocolClient"), "hbChannel");
-  private static final Field STREAMS =
-      field(type("grpc.server.GrpcLogAppender"), "appendLogRequestObserver");
-  private static final Field ENTRY_STREAM =
-      field(type("grpc.server.GrpcLogAppender$StreamObservers"), "appendLog");
-
   /** Holds the two channels to a member. The main one carries log entries and votes. */
   record Channels(ManagedChannel main, ManagedChannel heartbeats) {
     boolean isConnected() {
@@ -51,7 +40,7 @@ final class RatisTransport {
 
   /** Returns the event loop of the outgoing connections. */
   static EventLoopGroup clientEventLoop(RaftServer server) {
-    return (EventLoopGroup) Objects.requireNonNull(read(EVENT_LOOP, server.getServerRpc()));
+    return (EventLoopGroup) CLIENT_EVENT_LOOP.read(server.getServerRpc());
   }
 
   /** Returns the channels to a member, or empty if they are being closed. */
@@ -61,8 +50,8 @@ final class RatisTransport {
       Object client = clients.computeIfAbsent(member).get();
       return Optional.of(
           new Channels(
-              (ManagedChannel) Objects.requireNonNull(read(MAIN_CHANNEL, client)),
-              (ManagedChannel) Objects.requireNonNull(read(HEARTBEAT_CHANNEL, client))));
+              (ManagedChannel) MAIN_CHANNEL.read(client),
+              (ManagedChannel) HEARTBEAT_CHANNEL.read(client)));
     } catch (IOException e) {
       return Optional.empty();
     }
@@ -70,7 +59,7 @@ final class RatisTransport {
 
   /** Returns the stream for log entries, or null if the appender's next request opens a new one. */
   static @Nullable CallStreamObserver<?> entryStream(GrpcLogAppender appender) {
-    Object streams = read(STREAMS, appender);
-    return streams == null ? null : (CallStreamObserver<?>) read(ENTRY_STREAM, streams);
+    Object streams = APPENDER_STREAMS.readNullable(appender);
+    return streams == null ? null : (CallStreamObserver<?>) ENTRY_STREAM.readNullable(streams);
   }
 }
