@@ -8,6 +8,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ public final class BackgroundRunner implements AutoCloseable {
     void log(String summary, Throwable failure);
   }
 
-  private final ScheduledThreadPoolExecutor executor;
+  private final ScheduledExecutorService executor;
   private final FailureLog failureLog;
   private final Map<List<?>, LineLimit> logLimits = new ConcurrentHashMap<>();
 
@@ -60,9 +61,23 @@ public final class BackgroundRunner implements AutoCloseable {
 
   /** Creates a runner. With several threads, a repeated task still never overlaps itself. */
   public BackgroundRunner(String threadName, int threads, FailureLog failureLog) {
+    this(newExecutor(threadName, threads), failureLog);
+  }
+
+  /** Creates a runner that takes over an executor, such as one with a simulated clock. */
+  public BackgroundRunner(ScheduledExecutorService executor) {
+    this(executor, BackgroundRunner::logTaskFailed);
+  }
+
+  private BackgroundRunner(ScheduledExecutorService executor, FailureLog failureLog) {
+    this.executor = executor;
     this.failureLog = failureLog;
-    executor = new ScheduledThreadPoolExecutor(threads, new DaemonThreads(threadName));
+  }
+
+  private static ScheduledExecutorService newExecutor(String threadName, int threads) {
+    var executor = new ScheduledThreadPoolExecutor(threads, new DaemonThreads(threadName));
     executor.setRemoveOnCancelPolicy(true);
+    return executor;
   }
 
   /** Runs a task after the initial delay, and again each interval after it ends, until closed. */
@@ -116,9 +131,13 @@ public final class BackgroundRunner implements AutoCloseable {
 
   /**
    * Runs a task on the calling thread, and logs its failure instead of throwing it. A task uses
-   * this for steps that have a fixed order but must not stop each other.
+   * this for steps that have a fixed order but must not stop each other. Does nothing once the
+   * runner is closed, because an earlier step may have consumed the interrupt.
    */
   public void runIsolated(String name, Task task) {
+    if (isClosed()) {
+      return;
+    }
     try {
       beforeRun.accept(name);
       task.run();

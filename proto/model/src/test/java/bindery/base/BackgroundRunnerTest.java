@@ -122,6 +122,8 @@ final class BackgroundRunnerTest {
 
     assertThat(runner.awaitTermination(Duration.ofMinutes(1))).isTrue();
     assertThat(logged).isEmpty();
+    runner.runIsolated("step", runs::incrementAndGet);
+    assertThat(runs).hasValue(0);
     assertThatThrownBy(() -> runner.schedule("late", SHORT, () -> {}).get())
         .isInstanceOf(RejectedExecutionException.class);
   }

@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,14 +31,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a replica's periodic tasks once a second, and more often until the first read barrier has
- * succeeded or while Ratis is stopped. All tasks share one thread, so none may block for long.
+ * succeeded or while Ratis is stopped. All tasks share one thread, so none may block for long. A
+ * task that throws stops no other, but an error of the data directory or the store is fatal.
  */
 final class Housekeeping {
   private static final Logger LOG = LoggerFactory.getLogger(Housekeeping.class);
-  private static final long INTERVAL_MILLIS = 1_000;
-  private static final long SHORT_INTERVAL_MILLIS = 250;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
+  private static final Duration SHORT_INTERVAL = Duration.ofMillis(250);
   // allows for timer jitter
   private static final long SECOND_NANOS = Duration.ofMillis(900).toNanos();
+
+  private record Step(String name, PeriodicTask task) {}
 
   private final ReplicaAssembly parts;
   private final RatisServer ratis;
@@ -49,9 +51,11 @@ final class Housekeeping {
   private final ReplicationStallDetector stallDetector;
   private final PeriodicBarrierTask barrier;
   private final ClusterBootstrap bootstrap;
-  private final List<PeriodicTask> everySecond;
-  private final List<PeriodicTask> tasks;
-  private @Nullable Long lastNanos; // when runEachSecond last ran; timer thread only
+  // Each round runs these lists in order. It skips everySecond if that ran less than a second ago.
+  private final List<Step> before;
+  private final List<Step> everySecond;
+  private final List<Step> after;
+  private @Nullable Long lastNanos; // when everySecond last ran; timer thread only
   private volatile boolean isStarted;
   private @Nullable Long stoppedNanos; // since when Ratis is stopped; timer thread only
 
@@ -84,59 +88,74 @@ final class Housekeeping {
     ClockSkewMonitor clock = new ClockSkewMonitor();
     JobDriver jobs =
         new JobDriver(store, parts.proposer::proposeInternal, ratis::isLeaderReady, parts.executor);
+    before =
+        List.of(
+            new Step("membership", membership::refresh),
+            new Step("admission-heartbeats", heartbeats::sendUntilAdmitted));
     everySecond =
         List.of(
-            heartbeats::sendRegular,
+            new Step("heartbeats", heartbeats::sendRegular),
             // Before any task that could block on the disk.
-            new DiskHealthTask(data, parts.disk, ratis, parts.peers, stepDown, fatal),
-            parts.files.metadataRepair(),
-            membership::markJoined,
-            this::clearCheckpointMarker,
-            membership::stopIfRemoved,
-            parts.checkpoints::deleteExpired,
-            this::installOverdueCheckpoint,
-            () -> parts.checkpointFetcher.deleteIfUnused(store.applied().index()),
-            barrier,
-            () -> clock.check(parts.clocks, ratis.isLeaderReady()),
-            new DivergenceMonitor(parts),
-            new ConnectionStallTask(
-                ratis, parts.appenders, parts.peers, options.timing().election()),
-            this::exitIfStalled,
-            this::stepDownIfMembersStall,
-            new PartitionTask(ratis, parts.peers, parts.connectivity, heartbeats, stepDown));
-    tasks =
+            new Step(
+                "disk-health",
+                new DiskHealthTask(data, parts.disk, ratis, parts.peers, stepDown, fatal)),
+            new Step("metadata-repair", parts.files.metadataRepair()),
+            new Step("join-marker", membership::markJoined),
+            new Step("checkpoint-marker", this::clearCheckpointMarker),
+            new Step("removal-check", membership::stopIfRemoved),
+            new Step("checkpoint-expiry", parts.checkpoints::deleteExpired),
+            new Step("checkpoint-install", this::installOverdueCheckpoint),
+            new Step(
+                "checkpoint-cleanup",
+                () -> parts.checkpointFetcher.deleteIfUnused(store.applied().index())),
+            new Step("read-barrier", barrier),
+            new Step("clock-skew", () -> clock.check(parts.clocks, ratis.isLeaderReady())),
+            new Step("divergence", new DivergenceMonitor(parts)),
+            new Step(
+                "connection-stall",
+                new ConnectionStallTask(
+                    ratis, parts.appenders, parts.peers, options.timing().election())),
+            new Step("local-stall", this::exitIfStalled),
+            new Step("follower-stall", this::stepDownIfMembersStall),
+            new Step(
+                "partition",
+                new PartitionTask(ratis, parts.peers, parts.connectivity, heartbeats, stepDown)));
+    after =
         List.of(
-            membership::refresh,
-            heartbeats::sendUntilAdmitted,
-            this::runEachSecond,
-            this::bootstrapIfLeader,
-            new SnapshotTask(
-                options,
-                data,
-                store,
-                () -> parts.checkpoints.isInUse() || parts.storeHealth.isRepairing(),
-                parts.stateMachine,
-                ratis),
-            jobs::tick);
+            new Step("bootstrap", this::bootstrapIfLeader),
+            new Step(
+                "snapshot",
+                new SnapshotTask(
+                    options,
+                    data,
+                    store,
+                    () -> parts.checkpoints.isInUse() || parts.storeHealth.isRepairing(),
+                    parts.stateMachine,
+                    ratis)),
+            new Step("jobs", jobs::tick));
   }
 
   void start() {
     isStarted = true;
-    schedule(this::runAndReschedule, 0);
+    parts.timer.repeatAfterReturnedDelay(
+        "housekeeping",
+        SHORT_INTERVAL,
+        () -> {
+          runRound();
+          return barrier.hasSucceeded() && stoppedNanos == null ? INTERVAL : SHORT_INTERVAL;
+        });
   }
 
-  private void runAndReschedule() {
-    try {
-      runSafely();
-    } finally {
-      boolean isSteady = barrier.hasSucceeded() && stoppedNanos == null;
-      schedule(this::runAndReschedule, isSteady ? INTERVAL_MILLIS : SHORT_INTERVAL_MILLIS);
+  /**
+   * Runs the tasks as soon as possible. Thread-safe. Does nothing before {@link #start}, when Ratis
+   * may already lead but not yet count as running.
+   */
+  void runNow() {
+    if (!isStarted) {
+      return;
     }
-  }
-
-  private void schedule(Runnable work, long millis) {
     try {
-      var unused = parts.timer.schedule(work, millis, TimeUnit.MILLISECONDS);
+      var unused = parts.timer.schedule("housekeeping", Duration.ZERO, this::runRound);
     } catch (RejectedExecutionException e) {
       LOG.debug(
           "event=housekeeping-over periodic Raft maintenance ends because this node is"
@@ -145,41 +164,43 @@ final class Housekeeping {
     }
   }
 
-  /**
-   * Runs the tasks as soon as possible. Thread-safe. Does nothing before {@link #start}, when Ratis
-   * may already lead but not yet count as running.
-   */
-  void runNow() {
-    if (isStarted) {
-      schedule(this::runSafely, 0);
-    }
+  /** Logs the failure of any task on the replica's timer thread. */
+  static void logFailure(String summary, Throwable failure) {
+    LOG.warn(
+        "event=housekeeping-failed {}; a Raft maintenance task failed, and the others continue;"
+            + " report a bug if this repeats",
+        summary,
+        failure);
   }
 
-  private void runSafely() {
-    try {
-      runTasks();
-    } catch (IOException e) {
-      fatal.report("cannot write to the data directory " + parts.directory.path(), e);
-    } catch (StoreException e) {
-      fatal.report("cannot read the store in " + parts.directory.store(), e);
-    } catch (RuntimeException e) {
-      LOG.warn(
-          "event=housekeeping-failed a periodic Raft maintenance task failed and will run"
-              + " again: {}; report a bug if this repeats",
-          e.toString(),
-          e);
-    }
-  }
-
-  private void runTasks() throws IOException {
+  private void runRound() {
     if (!ratis.isRunning()) {
-      diagnoseStop();
+      run(new Step("raft-stop-check", this::diagnoseStop));
       return;
     }
     stoppedNanos = null;
-    for (PeriodicTask task : tasks) {
-      task.run();
+    before.forEach(this::run);
+    long now = System.nanoTime();
+    Long last = lastNanos;
+    if (last == null || now - last >= SECOND_NANOS) {
+      lastNanos = now;
+      everySecond.forEach(this::run);
     }
+    after.forEach(this::run);
+  }
+
+  private void run(Step step) {
+    parts.timer.runIsolated(
+        step.name(),
+        () -> {
+          try {
+            step.task().run();
+          } catch (IOException e) {
+            fatal.report("cannot write to the data directory " + parts.directory.path(), e);
+          } catch (StoreException e) {
+            fatal.report("cannot read the store in " + parts.directory.store(), e);
+          }
+        });
   }
 
   // The leader shuts down a removed member's Ratis server before any heartbeat reports the removal.
@@ -194,18 +215,6 @@ final class Housekeeping {
               + " cause");
     }
     membership.checkRemovalNow();
-  }
-
-  private void runEachSecond() throws IOException {
-    long now = System.nanoTime();
-    Long last = lastNanos;
-    if (last != null && now - last < SECOND_NANOS) {
-      return;
-    }
-    lastNanos = now;
-    for (PeriodicTask task : everySecond) {
-      task.run();
-    }
   }
 
   private void bootstrapIfLeader() {

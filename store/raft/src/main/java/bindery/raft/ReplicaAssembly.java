@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
 import bindery.base.Plural;
 import bindery.base.ResourceCloser;
@@ -38,6 +39,7 @@ import bindery.raft.ratis.HashSnapshotCache;
 import bindery.raft.ratis.LeaderClock;
 import bindery.raft.ratis.LocalLogAppender;
 import bindery.raft.ratis.LogFiles;
+import bindery.raft.ratis.RatisInternals;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.CheckpointProvider;
 import bindery.raft.storage.CommitWatermarkFile;
@@ -62,8 +64,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +90,7 @@ public final class ReplicaAssembly {
   final ExecutorService executor;
 
   /** Has a single thread, so no task may block it for long. */
-  final ScheduledThreadPoolExecutor timer;
+  final BackgroundRunner timer;
 
   public final Peers peers;
   final KnownMembers knownMembers;
@@ -133,6 +133,7 @@ public final class ReplicaAssembly {
       Function<Path, DiskProbe> probe,
       InstantSource clock)
       throws IOException {
+    RatisInternals.checkAll();
     ResourceCloser closer =
         new ResourceCloser(
             (resource, e) ->
@@ -174,9 +175,7 @@ public final class ReplicaAssembly {
     fatal.runBeforeReport(reserve::release);
     executor = Executors.newSingleThreadExecutor(new DaemonThreads("raft-answer-" + node));
     closer.add(executor::shutdown);
-    timer = new ScheduledThreadPoolExecutor(1, new DaemonThreads("raft-timer-" + node));
-    timer.setRemoveOnCancelPolicy(true);
-    timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    timer = new BackgroundRunner("raft-timer-" + node, Housekeeping::logFailure);
     Duration election = options.timing().election();
     disk =
         closer.add(
@@ -258,7 +257,7 @@ public final class ReplicaAssembly {
 
     // Proposals and read barriers.
     proposer = closer.add(newProposals(proposalTimeout));
-    closer.add(timer::shutdownNow); // stops retries before the proposer closes
+    closer.add(timer); // stops retries before the proposer closes
     ReadIndexResponder readIndexResponder =
         new ReadIndexResponder(ratis, clocks, leaderClock, commitNotifier);
     Duration timeout = options.timing().barrier();
@@ -267,9 +266,8 @@ public final class ReplicaAssembly {
     barriers = new ReadBarriers(proposer, readIndex, waiters, timeout, orCallerRuns(executor));
     reverts.setCaughtUp(() -> barriers.lastReadPoint() != null);
     applyLag = new ApplyLagTracker(this::knownCommitIndex, this::appliedIndex, System::nanoTime);
-    long interval = ApplyLagTracker.SAMPLE_INTERVAL.toMillis();
-    var unused =
-        timer.scheduleWithFixedDelay(applyLag::lag, interval, interval, TimeUnit.MILLISECONDS);
+    Duration interval = ApplyLagTracker.SAMPLE_INTERVAL;
+    timer.repeat("apply-lag", interval, interval, applyLag::lag);
 
     // Membership changes and leadership transfers.
     leadershipTransfer = new LeadershipTransfer(ratis, heartbeats, node, election);
@@ -324,7 +322,9 @@ public final class ReplicaAssembly {
     closer
         .add(
             new CommitWatermarkFile(
-                directory.path(), node, () -> ratis.log().getLastCommittedIndex()))
+                directory.path(),
+                node,
+                () -> ratis.isRunning() ? ratis.log().getLastCommittedIndex() : -1))
         .start();
     housekeeping.start();
     reconnector.start(ratis::reconnect);

@@ -1,6 +1,6 @@
 package bindery.raft;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.base.Quorum;
 import bindery.model.Backoff;
 import bindery.peer.v1.NodeReport;
@@ -43,17 +43,16 @@ public final class StoreScrubber implements AutoCloseable {
   private static final Duration FIRST_DELAY_MAX = Duration.ofHours(1);
   private static final Duration BACKOFF_MIN = Duration.ofSeconds(10);
   private static final int REST_FACTOR = 9;
-  private static final long STOP_TIMEOUT_MILLIS = 5_000;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Replica replica;
   private final Duration interval;
-  private final Thread thread = new DaemonThreads("store-scrub").newThread(this::run);
+  private final BackgroundRunner runner = new BackgroundRunner("store-scrub", this::logFailure);
   private final StoreHealth health;
   private final StoreRepairer repairer;
   private volatile boolean isMismatched;
   private volatile long scrubbedSeconds;
   private volatile long comparedSeconds;
-  private volatile boolean isClosed;
   // Used only by the thread.
   private long dueNanos;
   private long workStartNanos;
@@ -78,7 +77,7 @@ public final class StoreScrubber implements AutoCloseable {
   /** Starts scrubbing. Close the scrubber before the replica. */
   public static StoreScrubber start(Replica replica, Duration interval) {
     StoreScrubber scrubber = new StoreScrubber(replica, interval);
-    scrubber.thread.start();
+    scrubber.runner.repeat("store-scrub", POLL_INTERVAL, POLL_INTERVAL, scrubber::run);
     return scrubber;
   }
 
@@ -104,22 +103,24 @@ public final class StoreScrubber implements AutoCloseable {
         : own;
   }
 
-  private void run() {
-    while (!isClosed) {
-      try {
-        Thread.sleep(POLL_INTERVAL.toMillis());
-        poll();
-      } catch (InterruptedException e) {
-        return;
-      } catch (ExecutionException | IOException | RuntimeException e) {
-        health.setAction(
-            RepairPolicy.Action.AWAIT_SCRUB); // an announcement would block other repairs
-        if (!isClosed && !replica.parts().fatal.isStopping()) {
-          LOG.error(
-              "event=scrub_failed {}; the scrub is repeated later; check the disk and the quorum",
-              e.toString());
-        }
-      }
+  private void run() throws ExecutionException, InterruptedException, IOException {
+    try {
+      poll();
+    } catch (ExecutionException | IOException | RuntimeException | Error e) {
+      // An announcement would block other repairs.
+      health.setAction(RepairPolicy.Action.AWAIT_SCRUB);
+      throw e;
+    }
+  }
+
+  private void logFailure(String summary, Throwable failure) {
+    if (!replica.parts().fatal.isStopping()) {
+      // A lost quorum or a failing disk needs no stack trace.
+      boolean isExpected = failure instanceof ExecutionException || failure instanceof IOException;
+      LOG.error(
+          "event=scrub_failed {}; the scrub is repeated later; check the disk and the quorum",
+          summary,
+          isExpected ? null : failure);
     }
   }
 
@@ -259,7 +260,7 @@ public final class StoreScrubber implements AutoCloseable {
   private boolean restAndCheckClosed() {
     LockSupport.parkNanos(REST_FACTOR * (System.nanoTime() - workStartNanos));
     workStartNanos = System.nanoTime();
-    return isClosed;
+    return runner.isClosed();
   }
 
   private void compare(List<MemberStatus> members) throws IOException {
@@ -301,10 +302,9 @@ public final class StoreScrubber implements AutoCloseable {
 
   @Override
   public void close() {
-    isClosed = true;
-    thread.interrupt();
+    runner.close();
     try {
-      thread.join(STOP_TIMEOUT_MILLIS);
+      var unused = runner.awaitTermination(STOP_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -3,6 +3,7 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.BackgroundRunner;
 import bindery.log.v1.Result;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
@@ -130,7 +131,8 @@ class ClusterTimeTest {
 
   @Test
   void propose_leaderLacksMajorityOfClocks_waitsForThem(@TempDir Path directory) throws Exception {
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+    BackgroundRunner timer = new BackgroundRunner(executor);
     MemberClocks clocks =
         new MemberClocks(Instant::now, System::nanoTime, () -> List.of("n2", "n3"));
     try (TestCluster cluster = new TestCluster(directory, 1).startAll();
@@ -151,7 +153,7 @@ class ClusterTimeTest {
               leadership,
               peers,
               timer,
-              timer,
+              executor,
               TestCluster.TIMEOUT,
               new CommandLimits(BindingStore.LEVEL_SUPPORTED))) {
         CompletableFuture<Result> result = proposer.propose(TestCluster.link("a"));
@@ -166,7 +168,7 @@ class ClusterTimeTest {
         assertThat(forward(proposer).getOutcome()).isEqualTo(ProposeReply.Outcome.APPLIED);
       }
     } finally {
-      timer.shutdownNow();
+      timer.close();
     }
   }
 

@@ -1,6 +1,6 @@
 package bindery.raft.member;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.base.PortProbe;
 import bindery.model.HostPort;
 import bindery.model.Member;
@@ -14,10 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,9 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class FastElectionTrigger implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FastElectionTrigger.class);
   // Polling only notices a new leader; a disconnect triggers its own check.
-  private static final long CHECK_INTERVAL_MILLIS = 500;
-  private static final long PROCESS_EXIT_MILLIS =
-      50; // from a process's first closed socket to its last
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(500);
+  // From a process's first closed socket to its last.
+  private static final Duration PROCESS_EXIT_TIME = Duration.ofMillis(50);
   private static final int CONNECT_TIMEOUT_MILLIS = 500;
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(300);
   private static final long STAGGER_MILLIS = 300; // several times what an election takes
@@ -49,7 +46,7 @@ public final class FastElectionTrigger implements AutoCloseable {
   private final RatisServer ratis;
   private final LocalProgress progress;
   private final String node;
-  private final ScheduledExecutorService worker;
+  private final BackgroundRunner runner;
   private @Nullable String connectedLeader; // the leader that this node was connected to
 
   public FastElectionTrigger(
@@ -63,18 +60,16 @@ public final class FastElectionTrigger implements AutoCloseable {
     this.ratis = ratis;
     this.progress = progress;
     this.node = node;
-    worker = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-loss-" + node));
+    runner = new BackgroundRunner("raft-loss-" + node);
   }
 
   public void start() {
-    var unused =
-        worker.scheduleWithFixedDelay(
-            this::checkSafely, CHECK_INTERVAL_MILLIS, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    runner.repeat("leader-loss-check", CHECK_INTERVAL, CHECK_INTERVAL, this::tryCheck);
   }
 
   private void checkSoon() {
     try {
-      var unused = worker.schedule(this::checkSafely, PROCESS_EXIT_MILLIS, TimeUnit.MILLISECONDS);
+      var unused = runner.schedule("leader-loss-check", PROCESS_EXIT_TIME, this::tryCheck);
     } catch (RejectedExecutionException e) {
       LOG.debug(
           "event=leader_loss_ignored not checking whether the leader has exited, because"
@@ -83,11 +78,9 @@ public final class FastElectionTrigger implements AutoCloseable {
     }
   }
 
-  private void checkSafely() {
+  private void tryCheck() throws InterruptedException {
     try {
       check();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
       LOG.debug(
           "event=leader_loss_failed cannot check whether the leader has exited; the normal"
@@ -153,6 +146,6 @@ public final class FastElectionTrigger implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.shutdownNow();
+    runner.close();
   }
 }

@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
 import bindery.log.v1.Command;
 import bindery.model.Timings;
@@ -19,8 +20,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -73,7 +72,7 @@ public final class FlowControl implements AutoCloseable {
   private final Leadership leadership;
   private final LongSupplier appliedIndex;
   private final Duration waitMax;
-  private final ScheduledExecutorService timer;
+  private final BackgroundRunner timer;
   private final ExecutorService thread;
   private final BiConsumer<ProposalQuota, Runnable> poller;
   private final LongSupplier nanos;
@@ -98,7 +97,7 @@ public final class FlowControl implements AutoCloseable {
       PeerHeartbeats heartbeats,
       LongSupplier appliedIndex,
       Duration waitMax,
-      ScheduledExecutorService timer) {
+      BackgroundRunner timer) {
     ExecutorService thread =
         Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
     FollowerPoller poller = new FollowerPoller(peers, heartbeats, thread);
@@ -119,7 +118,7 @@ public final class FlowControl implements AutoCloseable {
       BiConsumer<ProposalQuota, Runnable> poller,
       LongSupplier appliedIndex,
       Duration waitMax,
-      ScheduledExecutorService timer,
+      BackgroundRunner timer,
       ExecutorService thread,
       LongSupplier nanos) {
     this.log = log;
@@ -131,10 +130,8 @@ public final class FlowControl implements AutoCloseable {
     this.poller = poller;
     this.nanos = nanos;
     // Without a feed nothing else would notice that a slow follower has caught up.
-    long period = ProposalQuota.PERIOD.toMillis();
-    var unused =
-        timer.scheduleWithFixedDelay(
-            () -> thread.execute(this::logSlowFollowers), period, period, TimeUnit.MILLISECONDS);
+    Duration period = ProposalQuota.PERIOD;
+    timer.repeat("slow-followers", period, period, () -> thread.execute(this::logSlowFollowers));
   }
 
   /** Returns the thread that appends. It rejects tasks after close. */
@@ -264,9 +261,9 @@ public final class FlowControl implements AutoCloseable {
       // Half the interval, so that a poll that is not quite due is not a whole interval late.
       var unused =
           timer.schedule(
-              () -> thread.execute(retry),
-              FollowerPoller.INTERVAL.toMillis() / 2,
-              TimeUnit.MILLISECONDS);
+              "proposal-admission",
+              FollowerPoller.INTERVAL.dividedBy(2),
+              () -> thread.execute(retry));
       isTimerSet = true;
     } catch (RejectedExecutionException e) {
       rejectAll("this member is stopping");

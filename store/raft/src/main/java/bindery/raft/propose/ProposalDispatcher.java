@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.BackgroundRunner;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.model.Backoff;
@@ -25,9 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -57,7 +56,7 @@ public final class ProposalDispatcher implements AutoCloseable {
   private final FlowControl flowControl;
   private final Leadership leadership;
   private final Peers peers;
-  private final ScheduledExecutorService timer;
+  private final BackgroundRunner timer;
   private final Executor callbackExecutor;
   private final Duration timeout;
   private final CommandLimits limits;
@@ -90,7 +89,7 @@ public final class ProposalDispatcher implements AutoCloseable {
       FlowControl flowControl,
       Leadership leadership,
       Peers peers,
-      ScheduledExecutorService timer,
+      BackgroundRunner timer,
       Executor callbackExecutor,
       Duration timeout,
       CommandLimits limits) {
@@ -150,8 +149,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     pending.add(proposal);
     try {
       proposal.setTimeoutTask(
-          timer.schedule(
-              () -> expire(proposal, timeout), timeout.toMillis(), TimeUnit.MILLISECONDS));
+          timer.schedule("proposal-timeout", timeout, () -> expire(proposal, timeout)));
       commandThread.execute(() -> dispatch(proposal));
     } catch (RejectedExecutionException e) {
       fail(proposal, stopping());
@@ -310,9 +308,7 @@ public final class ProposalDispatcher implements AutoCloseable {
       try {
         var unused =
             timer.schedule(
-                () -> runOnCommandThread(this::retryAfterBackoff),
-                pause.toMillis(),
-                TimeUnit.MILLISECONDS);
+                "proposal-retry", pause, () -> runOnCommandThread(this::retryAfterBackoff));
         pause = Backoff.longer(pause, PAUSE_MAX);
       } catch (RejectedExecutionException e) {
         failAll();

@@ -1,5 +1,6 @@
 package bindery.raft.ratis;
 
+import bindery.base.BackgroundRunner;
 import bindery.raft.model.PinnedRevision;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
@@ -10,7 +11,6 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,20 +31,19 @@ public final class HashSnapshotCache implements AutoCloseable {
 
   private final BindingStore store;
   private final AppliedIndexWaiters waiters;
-  private final ScheduledExecutorService timer;
+  private final BackgroundRunner timer;
   private final Duration retention;
 
-  @GuardedBy("this") private final Deque<Pinned> snapshots = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Pinned> snapshots = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   private record Pinned(long token, StoreView view) {}
 
   public HashSnapshotCache(
-      BindingStore store,
-      AppliedIndexWaiters waiters,
-      ScheduledExecutorService timer,
-      Duration retention) {
+      BindingStore store, AppliedIndexWaiters waiters, BackgroundRunner timer, Duration retention) {
     this.store = store;
     this.waiters = waiters;
     this.timer = timer;
@@ -78,7 +77,7 @@ public final class HashSnapshotCache implements AutoCloseable {
       snapshots.removeFirst().view().close();
     }
     try {
-      var unused = timer.schedule(() -> release(next), retention.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = timer.schedule("hash-snapshot-release", retention, () -> release(next));
     } catch (RejectedExecutionException e) {
       release(next); // stopping
     }

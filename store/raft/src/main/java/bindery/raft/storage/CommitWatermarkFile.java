@@ -1,6 +1,6 @@
 package bindery.raft.storage;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.base.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -8,9 +8,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 import java.util.function.LongSupplier;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
@@ -31,12 +29,12 @@ public final class CommitWatermarkFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(CommitWatermarkFile.class);
   private static final String FILE = "reach";
   private static final int BYTES = Long.BYTES + Integer.BYTES;
-  private static final long INTERVAL_MILLIS = 1_000;
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private final Path file;
   private final LongSupplier committed;
-  private final ScheduledExecutorService worker;
-  private long writtenIndex; // worker thread only
+  private final BackgroundRunner runner;
+  private long writtenIndex; // the runner's thread only
 
   /**
    * Creates the writer without starting it.
@@ -46,13 +44,11 @@ public final class CommitWatermarkFile implements AutoCloseable {
   public CommitWatermarkFile(Path dataDirectory, String node, LongSupplier committed) {
     file = dataDirectory.resolve(FILE);
     this.committed = committed;
-    worker = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-reach-" + node));
+    runner = new BackgroundRunner("raft-reach-" + node);
   }
 
   public void start() {
-    var unused =
-        worker.scheduleWithFixedDelay(
-            this::writeIfAdvanced, INTERVAL_MILLIS, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    runner.repeat("commit-watermark", INTERVAL, INTERVAL, this::writeIfAdvanced);
   }
 
   private void writeIfAdvanced() {
@@ -110,6 +106,6 @@ public final class CommitWatermarkFile implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.shutdownNow();
+    runner.close();
   }
 }

@@ -1,14 +1,11 @@
 package bindery.raft.task;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.model.FileShortage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,7 +35,7 @@ public final class DiskMonitor implements AutoCloseable {
   private static final Duration SLOW_FOR = Duration.ofMinutes(1);
   private static final Duration HEALTHY_PROBE_INTERVAL = Duration.ofSeconds(10);
   private static final Duration OUT_OF_FILES_TIMEOUT = Duration.ofSeconds(15);
-  private static final long CHECK_INTERVAL_MILLIS = 1_000;
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
   private static final double NANOS_PER_SECOND = 1e9;
   private static final double BYTES_PER_MEBIBYTE = 1 << 20;
 
@@ -46,9 +43,9 @@ public final class DiskMonitor implements AutoCloseable {
   private final long syncLimitNanos;
   private final long freeBytesMin;
   private final LongSupplier nanoTime;
-  private final ScheduledExecutorService worker;
+  private final BackgroundRunner runner;
 
-  // Written only by the worker thread.
+  // Written only by the runner's thread.
   private volatile @Nullable Long probeStartNanos; // of the running probe
   private volatile long durationNanos;
   private volatile @Nullable SlowProbe lastSlowProbe;
@@ -92,12 +89,11 @@ public final class DiskMonitor implements AutoCloseable {
     Duration twoTimeouts = electionTimeout.multipliedBy(2);
     syncLimitNanos =
         (twoTimeouts.compareTo(SYNC_LIMIT_MIN) > 0 ? twoTimeouts : SYNC_LIMIT_MIN).toNanos();
-    worker = Executors.newSingleThreadScheduledExecutor(new DaemonThreads("raft-disk-" + node));
+    runner = new BackgroundRunner("raft-disk-" + node);
   }
 
   public void start() {
-    var unused =
-        worker.scheduleWithFixedDelay(this::check, 0, CHECK_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+    runner.repeat("disk-check", Duration.ZERO, CHECK_INTERVAL, this::check);
   }
 
   /** Starts watching log writes. The supplier gives the oldest entry not yet fsynced, or -1. */
@@ -124,7 +120,7 @@ public final class DiskMonitor implements AutoCloseable {
     }
   }
 
-  /** Runs a test write and blocks until it ends. Worker thread only. */
+  /** Runs a test write and blocks until it ends. The runner's thread only. */
   void probeWrite() {
     long start = nanoTime.getAsLong();
     lastProbeNanos = start;
@@ -262,6 +258,6 @@ public final class DiskMonitor implements AutoCloseable {
 
   @Override
   public void close() {
-    worker.shutdownNow();
+    runner.close();
   }
 }

@@ -2,6 +2,7 @@ package bindery.raft.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.BackgroundRunner;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.model.Member;
@@ -69,7 +70,7 @@ final class ProposalDispatcherTest implements Leadership {
             },
             applied::size,
             TIMEOUT.dividedBy(2),
-            timer.eventLoop(),
+            new BackgroundRunner(timer.eventLoop()),
             new QueuedExecutor(),
             () -> nanos);
     dispatcher =
@@ -77,7 +78,7 @@ final class ProposalDispatcherTest implements Leadership {
             flowControl,
             this,
             new Peers("n1", List.of(new Member("n1", "a:1")), Optional.empty()),
-            timer.eventLoop(),
+            new BackgroundRunner(timer.eventLoop()),
             completion -> {
               completions++;
               completion.run();

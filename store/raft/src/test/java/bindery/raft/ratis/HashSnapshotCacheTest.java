@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.BackgroundRunner;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.model.Bytes;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -34,11 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 class HashSnapshotCacheTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
+  private final BackgroundRunner timer = new BackgroundRunner("timer");
 
   @AfterEach
   void stop() {
-    timer.shutdownNow();
+    timer.close();
   }
 
   private static Command pinCommand(long token) {
