@@ -1,75 +1,90 @@
 package bindery.kea.ha;
 
+import bindery.base.BackgroundRunner;
 import bindery.feeder.SourceWatcher;
 import bindery.kea.link.KeaLinkSync;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs {@link SourceWatcher} and {@link KeaLinkSync} periodically on a background thread. */
 final class LinkSyncThread implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LinkSyncThread.class);
-  private static final long POLL_MILLIS = 5_000;
-  private static final long RETRY_MILLIS = 1_000;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final KeaLinkSync linkSync;
   private final SourceWatcher watcher;
-  private final Thread thread;
-  private volatile boolean isDone;
+  private final BackgroundRunner runner =
+      new BackgroundRunner("kea-links", LinkSyncThread::logFailure);
+
+  // An import serves only the requests from before its start. The first import counts as one.
+  private final AtomicLong requests = new AtomicLong(1);
+  private volatile long servedRequests;
+
+  // Confined to the runner's thread.
+  private boolean hasPolled;
+  private boolean needsRetry;
 
   LinkSyncThread(KeaLinkSync linkSync, SourceWatcher watcher) {
     this.watcher = watcher;
     this.linkSync = linkSync;
-    thread = new Thread(this::run, "kea-links");
-    thread.setDaemon(true);
   }
 
   void start() {
-    thread.start();
+    runner.repeatAfterReturnedDelay("kea-links", RETRY_DELAY, this::poll);
   }
 
-  /** Forces a new import, because the cluster may have lost the links. */
+  /** Forces a new import, because the cluster may have lost the links. Thread-safe. */
   void requestReimport() {
-    linkSync.requestReimport();
-    isDone = false;
+    linkSync.requestReimport(); // first, so that an import that sees the new count also sees this
+    requests.incrementAndGet();
   }
 
   /** Returns whether the import has succeeded or failed, so that leases need not wait for it. */
   boolean isDone() {
-    return isDone;
+    return servedRequests == requests.get();
   }
 
   KeaLinkSync linkSync() {
     return linkSync;
   }
 
-  private void run() {
+  /** Runs one round, and returns the delay before the next. */
+  Duration poll() {
+    // Leases wait for the first import, so nothing may delay it.
+    if (hasPolled) {
+      runner.runIsolated("kea-source-check", watcher::poll);
+    }
+    hasPolled = true;
+    runner.runIsolated("kea-link-import", this::importLinks);
+    return needsRetry ? RETRY_DELAY : POLL_INTERVAL;
+  }
+
+  private void importLinks() throws InterruptedException {
+    long requestsAtStart = requests.get();
+    needsRetry = false;
     try {
-      while (true) {
-        boolean isCompleted = poll();
-        isDone |= isCompleted && !linkSync.isReimportRequested();
-        Thread.sleep(isCompleted ? POLL_MILLIS : RETRY_MILLIS);
-        var unused = watcher.poll();
+      needsRetry = !linkSync.poll();
+    } finally {
+      if (!needsRetry) {
+        servedRequests = requestsAtStart;
       }
-    } catch (InterruptedException e) {
-      LOG.debug("event=kea_links_over stopped importing links from Kea's configuration");
     }
   }
 
-  private boolean poll() throws InterruptedException {
-    try {
-      return linkSync.poll();
-    } catch (RuntimeException e) {
-      LOG.error(
-          "event=links_not_imported internal error while importing links from Kea's"
-              + " configuration; leases are still sent to the cluster; this is a bug, please"
-              + " report it",
-          e);
-      return true;
-    }
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.error(
+        "event=links_not_imported {}; internal error while importing links from Kea's"
+            + " configuration or checking them; leases are still sent to the cluster; this is a"
+            + " bug, please report it",
+        summary,
+        failure);
   }
 
   @Override
   public void close() {
-    thread.interrupt();
+    runner.close();
   }
 }

@@ -104,10 +104,6 @@ public final class KeaLinkSync {
     return monitor;
   }
 
-  public boolean isReimportRequested() {
-    return isReimportRequested;
-  }
-
   /** Returns the links that keep what the configuration lacks, for their leases. Thread-safe. */
   public List<String> keptLinks() {
     return keptLinks;
