@@ -1,24 +1,20 @@
 package bindery.command;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.model.VisibleText;
 import java.io.PrintWriter;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /** Redraws a progress line on the terminal twice a second until closed. */
 public final class ProgressLine implements AutoCloseable {
-  private static final long PERIOD_MILLIS = 500;
+  private static final Duration PERIOD = Duration.ofMillis(500);
   private static final String CLEAR_LINE = "\r\033[K";
 
   private final PrintWriter err; // unescaped, for CLEAR_LINE
   private final boolean terminal;
   private final Supplier<String> text;
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("progress"));
+  private final BackgroundRunner runner = new BackgroundRunner("progress");
 
   /**
    * Creates a line that is not drawn until started.
@@ -34,26 +30,23 @@ public final class ProgressLine implements AutoCloseable {
 
   public void start() {
     if (terminal) {
-      var unused =
-          timer.scheduleAtFixedRate(
-              this::draw, PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+      runner.repeat("progress-line", PERIOD, PERIOD, this::draw);
     }
   }
 
   /** Prints the text as a permanent line after each interval, for output that goes to a log. */
   public void startLogging(Duration interval) {
-    long nanos = interval.toNanos();
-    var unused = timer.scheduleWithFixedDelay(this::log, nanos, nanos, TimeUnit.NANOSECONDS);
+    runner.repeat("progress-log", interval, interval, this::log);
   }
 
   private synchronized void log() {
-    if (!timer.isShutdown()) {
+    if (!runner.isClosed()) {
       printAbove(text.get());
     }
   }
 
   private synchronized void draw() {
-    if (!timer.isShutdown()) {
+    if (!runner.isClosed()) {
       err.print(CLEAR_LINE + VisibleText.of(text.get()));
       err.flush();
     }
@@ -67,7 +60,7 @@ public final class ProgressLine implements AutoCloseable {
 
   @Override
   public synchronized void close() {
-    timer.shutdown();
+    runner.close();
     if (terminal) {
       err.print(CLEAR_LINE);
       err.flush();

@@ -1,14 +1,12 @@
 package bindery.command;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.model.LineLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -28,8 +26,7 @@ public final class SystemdWatchdog implements AutoCloseable {
   private static final int CHECKS_PER_TIMEOUT = 6;
   private static final int NOTIFY_TIMEOUT_SECONDS = 10;
 
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("watchdog"));
+  private final BackgroundRunner runner = new BackgroundRunner("watchdog");
   private final LineLimit warnings = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private final BooleanSupplier isHealthy;
   private final List<String> notifyCommand;
@@ -53,16 +50,11 @@ public final class SystemdWatchdog implements AutoCloseable {
     String micros = environment.getOrDefault("WATCHDOG_USEC", "");
     if (micros.matches("[1-9][0-9]{0,14}")) {
       Duration timeout = Duration.of(Long.parseLong(micros), ChronoUnit.MICROS);
-      var unused =
-          scheduler.scheduleWithFixedDelay(
-              this::check,
-              0,
-              timeout.dividedBy(CHECKS_PER_TIMEOUT).toNanos(),
-              TimeUnit.NANOSECONDS);
+      runner.repeat("watchdog", Duration.ZERO, timeout.dividedBy(CHECKS_PER_TIMEOUT), this::check);
     }
   }
 
-  private void check() {
+  private void check() throws InterruptedException {
     try {
       if (isHealthy.getAsBoolean()) {
         notifySystemd();
@@ -71,8 +63,6 @@ public final class SystemdWatchdog implements AutoCloseable {
       }
     } catch (IOException | RuntimeException e) {
       warn(e.toString());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
     }
   }
 
@@ -92,7 +82,7 @@ public final class SystemdWatchdog implements AutoCloseable {
   }
 
   private void warn(String problem) {
-    if (!scheduler.isShutdown() && warnings.admits()) {
+    if (!runner.isClosed() && warnings.admits()) {
       LOG.warn(
           "event=watchdog_not_notified {}; systemd restarts this service if that lasts for"
               + " WatchdogSec",
@@ -102,6 +92,6 @@ public final class SystemdWatchdog implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,14 +1,12 @@
 package bindery.console;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +23,7 @@ public final class MetricHistory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetricHistory.class);
 
   private final List<Series> series;
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("last-hour"));
+  private final BackgroundRunner runner = new BackgroundRunner("last-hour");
   private volatile long lastSampleMillis;
 
   MetricHistory(List<Series> series) {
@@ -36,9 +33,8 @@ public final class MetricHistory implements AutoCloseable {
   /** Starts sampling the series, which may read the store. */
   public static MetricHistory start(List<Series> series) {
     MetricHistory history = new MetricHistory(series);
-    var unused =
-        history.scheduler.scheduleAtFixedRate(
-            history::sample, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
+    history.runner.repeat(
+        "metric-history", Duration.ZERO, Duration.ofSeconds(INTERVAL_SECONDS), history::sample);
     return history;
   }
 
@@ -48,7 +44,8 @@ public final class MetricHistory implements AutoCloseable {
     private final DoubleSupplier source;
     private final boolean isRate;
 
-    @GuardedBy("values") private final Deque<Double> values = new ArrayDeque<>();
+    @GuardedBy("values")
+    private final Deque<Double> values = new ArrayDeque<>();
 
     // Confined to the sampling thread; null before the first sample.
     private @Nullable Double previous;
@@ -128,6 +125,6 @@ public final class MetricHistory implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,6 +1,6 @@
 package bindery.feed;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.GrpcErrors;
 import bindery.log.v1.GroupResult;
@@ -15,9 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -57,18 +54,22 @@ final class ProposalBatcher implements AutoCloseable {
   private final PriorityProposer proposer;
   private final FeedMetrics metrics;
   private final LongUnaryOperator lingerNanos;
-  private final ScheduledExecutorService executor =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("feed-acks"));
+  private final BackgroundRunner runner = new BackgroundRunner("feed-acks");
 
-  @GuardedBy("this") private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
+  @GuardedBy("this")
+  private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
 
-  @GuardedBy("this") private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
+  @GuardedBy("this")
+  private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
 
-  @GuardedBy("this") private boolean proposing;
+  @GuardedBy("this")
+  private boolean proposing;
 
-  @GuardedBy("this") private boolean paused;
+  @GuardedBy("this")
+  private boolean paused;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics) {
     // A wait for feeders that send nothing at most doubles the latency of an entry.
@@ -127,9 +128,16 @@ final class ProposalBatcher implements AutoCloseable {
         outcome = CompletableFuture.failedFuture(e);
       }
       var unused =
-          outcome.whenCompleteAsync(
-              (result, error) -> onEntryCompleted(proposed, startNanos, result, error), executor);
+          outcome.whenComplete(
+              (result, error) -> acknowledgeLater(proposed, startNanos, result, error));
     }
+  }
+
+  private void acknowledgeLater(
+      ProposedEntry entry, long startNanos, @Nullable Result result, @Nullable Throwable error) {
+    var unused =
+        runner.schedule(
+            "feed-ack", Duration.ZERO, () -> onEntryCompleted(entry, startNanos, result, error));
   }
 
   private synchronized @Nullable ProposedEntry next() {
@@ -146,16 +154,19 @@ final class ProposalBatcher implements AutoCloseable {
     return entry;
   }
 
-  @GuardedBy("this") private SegmentScheduler scheduler(ProposalPriority priority) {
+  @GuardedBy("this")
+  private SegmentScheduler scheduler(ProposalPriority priority) {
     return priority == ProposalPriority.LIVE ? live : bulk;
   }
 
-  @GuardedBy("this") private void offer(SessionQueue queue) {
+  @GuardedBy("this")
+  private void offer(SessionQueue queue) {
     live.offer(queue);
     bulk.offer(queue);
   }
 
-  @GuardedBy("this") private void removeWaiting(List<BatchSegment> segments) {
+  @GuardedBy("this")
+  private void removeWaiting(List<BatchSegment> segments) {
     for (BatchSegment segment : segments) {
       scheduler(segment.priority()).removeWaiting(segment);
     }
@@ -185,16 +196,18 @@ final class ProposalBatcher implements AutoCloseable {
     drain();
   }
 
-  @GuardedBy("this") private void linger(
+  @GuardedBy("this")
+  private void linger(
       SegmentScheduler scheduler, List<SessionQueue> openSessions, long latencyNanos) {
     if (scheduler.onEntryCompleted(openSessions) && !closed) {
       long waitNanos = lingerNanos.applyAsLong(latencyNanos);
       scheduler.lingerUntil(System.nanoTime() + waitNanos);
-      var unused = executor.schedule(this::drain, waitNanos, TimeUnit.NANOSECONDS);
+      var unused = runner.schedule("feed-linger", Duration.ofNanos(waitNanos), this::drain);
     }
   }
 
-  @GuardedBy("this") private void onPartApplied(ProposedEntry.Part part, Result result) {
+  @GuardedBy("this")
+  private void onPartApplied(ProposedEntry.Part part, Result result) {
     SessionQueue queue = part.queue();
     BatchSegment segment = part.segment();
     GroupResult group = result.getApply().getGroups(part.group());
@@ -214,7 +227,8 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void onPartFailed(
+  @GuardedBy("this")
+  private void onPartFailed(
       ProposedEntry.Part part, @Nullable Result result, @Nullable Throwable error) {
     Status status;
     if (error != null) {
@@ -239,22 +253,24 @@ final class ProposalBatcher implements AutoCloseable {
     return System.nanoTime() - segment.firstProposedNanos < RETRY_TIMEOUT.toNanos();
   }
 
-  @GuardedBy("this") private void requeue(SessionQueue queue, BatchSegment segment) {
+  @GuardedBy("this")
+  private void requeue(SessionQueue queue, BatchSegment segment) {
     queue.requeue(segment);
     scheduler(segment.priority()).addWaiting(segment);
   }
 
-  @GuardedBy("this") private void fail(SessionQueue queue, Status status) {
+  @GuardedBy("this")
+  private void fail(SessionQueue queue, Status status) {
     queue.discard();
     queue.fail(status);
     removeWaiting(queue.takeWaiting());
   }
 
-  @GuardedBy("this") private void pause() {
+  @GuardedBy("this")
+  private void pause() {
     if (!paused && !closed) {
       paused = true;
-      var unused =
-          executor.schedule(this::resume, OVERLOAD_PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+      var unused = runner.schedule("feed-resume", OVERLOAD_PAUSE, this::resume);
     }
   }
 
@@ -266,7 +282,8 @@ final class ProposalBatcher implements AutoCloseable {
   }
 
   // Collects the receiver's notifications and reschedules the session.
-  @GuardedBy("this") private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
+  @GuardedBy("this")
+  private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
     for (BatchSegment segment : queue.takeCommitted()) {
       Commit commit = segment.commit;
       if (commit != null) {
@@ -286,6 +303,6 @@ final class ProposalBatcher implements AutoCloseable {
     synchronized (this) {
       closed = true;
     }
-    executor.shutdownNow();
+    runner.close();
   }
 }

@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.base.BackgroundRunner;
 import bindery.leasequery.active.ActiveQueryContext;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.AdmissionControl;
@@ -106,6 +107,7 @@ public final class LeasequeryServer implements AutoCloseable {
   private final LineLimit logLimiter = newLogLimiter(System::nanoTime);
   private final ScanExecutor scanExecutor;
   private final EventLoopGroup eventLoops;
+  private final BackgroundRunner runner = new BackgroundRunner("leasequery-timer");
   private final ReadGate gate;
   private final LeasequeryPorts ports;
   private final Optional<LeasequeryTls> tlsConnections;
@@ -412,15 +414,13 @@ public final class LeasequeryServer implements AutoCloseable {
   }
 
   private void scheduleRefresh() {
-    var unused =
-        eventLoops.scheduleWithFixedDelay(
-            () -> {
-              answers.refresh(REFRESH_INTERVAL);
-              logSuppressedWarnings();
-            },
-            REFRESH_INTERVAL.toMillis(),
-            REFRESH_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    runner.repeat(
+        "read-point-refresh",
+        REFRESH_INTERVAL,
+        REFRESH_INTERVAL,
+        () -> answers.refresh(REFRESH_INTERVAL));
+    runner.repeat(
+        "suppressed-warnings", REFRESH_INTERVAL, REFRESH_INTERVAL, this::logSuppressedWarnings);
   }
 
   private void logListening(UdpOptions udp) {
@@ -517,6 +517,7 @@ public final class LeasequeryServer implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     active.ifPresent(activeContext -> activeContext.answers().close());
+    runner.close();
     scanExecutor.close();
     eventLoops
         .shutdownGracefully(0, EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds() - 1, TimeUnit.SECONDS)

@@ -3,7 +3,7 @@ package bindery.node;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
 import bindery.apiclient.ApiSecurity;
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.grpc.ApiTls;
 import bindery.leasequery.tcp.LeasequeryTlsOptions;
 import bindery.metric.CallbackMetrics;
@@ -25,9 +25,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -43,8 +40,7 @@ final class NodeTls implements AutoCloseable {
   private final String cluster;
   private final String node;
   private final ReloadingTls live;
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("tls-watch"));
+  private final BackgroundRunner runner = new BackgroundRunner("tls-watch");
   private volatile Predicate<String> isMember = name -> false;
 
   private NodeTls(String cluster, String node, ReloadingTls live) {
@@ -84,12 +80,7 @@ final class NodeTls implements AutoCloseable {
             ReloadingTls.open(
                 files, TlsConfig.requireNodeName(cluster, node), ValidityPolicy.WARN));
     tls.live.logValidityChange();
-    var unused =
-        tls.scheduler.scheduleWithFixedDelay(
-            tls.live::reloadIfChanged,
-            POLL_INTERVAL.toMillis(),
-            POLL_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    tls.runner.repeat("tls-reload", POLL_INTERVAL, POLL_INTERVAL, tls.live::reloadIfChanged);
     return tls;
   }
 
@@ -195,6 +186,6 @@ final class NodeTls implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,5 +1,6 @@
 package bindery.node;
 
+import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -11,9 +12,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -41,8 +39,7 @@ final class OutOfMemoryDetector extends TurboFilter implements AutoCloseable {
   private static final String THREAD_ERROR_TEXT = "native thread"; // the JVM's wording
 
   private final Consumer<String> onShortage;
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("memory-watch"));
+  private final BackgroundRunner runner = new BackgroundRunner("memory-watch");
   private int consecutiveFailures; // confined to the probe thread
 
   private OutOfMemoryDetector(Consumer<String> onShortage) {
@@ -60,12 +57,7 @@ final class OutOfMemoryDetector extends TurboFilter implements AutoCloseable {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.addTurboFilter(detector);
     }
-    var unused =
-        detector.scheduler.scheduleWithFixedDelay(
-            detector::probe,
-            PROBE_INTERVAL.toMillis(),
-            PROBE_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    detector.runner.repeat("memory-probe", PROBE_INTERVAL, PROBE_INTERVAL, detector::probe);
     return detector;
   }
 
@@ -155,7 +147,7 @@ final class OutOfMemoryDetector extends TurboFilter implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       context.getTurboFilterList().remove(this);
     }

@@ -3,15 +3,12 @@ package bindery.kea.check;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.feeder.FeederNameGuard;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -25,15 +22,15 @@ public final class FindingReporter implements AutoCloseable {
   private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("kea-checks"));
+  private final BackgroundRunner runner =
+      new BackgroundRunner("kea-checks", FindingReporter::logFailure);
   private final LineLimit warnings = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
   private final KeaChecker checker;
   private final SourceClient cluster;
   private final String source;
   private final String feeder;
 
-  // Confined to the scheduler's thread.
+  // Confined to the runner's thread.
   private List<Finding> findings = List.of();
   private Consumer<List<Finding>> changeListener = unused -> {};
   private BooleanSupplier mayReport = () -> true;
@@ -58,27 +55,19 @@ public final class FindingReporter implements AutoCloseable {
   }
 
   public void start() {
-    var unused =
-        scheduler.scheduleWithFixedDelay(
-            this::run, 0, CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    runner.repeat("kea-checks", Duration.ZERO, CHECK_INTERVAL, this::run);
   }
 
-  private void run() {
-    try {
-      List<Finding> next = checker.check();
-      if (!next.equals(findings)) {
-        logChanges(next);
-        changeListener.accept(next);
-        findings = next;
-        dueNanos = System.nanoTime();
-      }
-      if (System.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
-        report();
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    } catch (RuntimeException e) {
-      warnNotReported(e + " (this is a bug, please report it)");
+  private void run() throws InterruptedException {
+    List<Finding> next = checker.check();
+    if (!next.equals(findings)) {
+      logChanges(next);
+      changeListener.accept(next);
+      findings = next;
+      dueNanos = System.nanoTime();
+    }
+    if (System.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
+      report();
     }
   }
 
@@ -110,15 +99,23 @@ public final class FindingReporter implements AutoCloseable {
   }
 
   private void warnNotReported(String reason) {
-    if (!scheduler.isShutdown() && warnings.admits()) {
+    if (!runner.isClosed() && warnings.admits()) {
       LOG.warn(
           "event=kea_check_not_reported {}; the nodes do not show the results of the feeder's checks of Kea until a retry succeeds",
           reason);
     }
   }
 
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.warn(
+        "event=kea_check_not_reported {}; internal error while checking Kea; the checks will be"
+            + " retried; this is a bug, please report it",
+        summary,
+        failure);
+  }
+
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

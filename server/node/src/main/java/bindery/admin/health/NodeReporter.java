@@ -1,6 +1,6 @@
 package bindery.admin.health;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.feed.SessionRegistry;
 import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
@@ -11,9 +11,6 @@ import bindery.store.StoreView;
 import bindery.v1.FeederConnection;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,8 +25,8 @@ public final class NodeReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeReporter.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("node-report"));
+  private final BackgroundRunner runner =
+      new BackgroundRunner("node-report", NodeReporter::logFailure);
   private final Replica replica;
   private final Readiness readiness;
   private final SessionRegistry sessions;
@@ -58,37 +55,26 @@ public final class NodeReporter implements AutoCloseable {
       IdQueryTracker idQueries,
       ProblemMonitor problems) {
     NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries, problems);
-    var unused =
-        reporter.scheduler.scheduleWithFixedDelay(
-            reporter::publish, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    reporter.runner.repeat("node-report", Duration.ZERO, INTERVAL, reporter::publish);
     return reporter;
   }
 
   private void publish() {
-    try {
-      NodeReport.Builder report = problems.findings().toBuilder();
-      readiness.readinessChecks().stream()
-          .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
-          .forEach(check -> report.addFailedChecks(check.type().label()));
-      ReplicaStatus status = replica.status();
-      List<Source> sources;
-      try (StoreView view = replica.store().view()) {
-        sources = view.sources();
-      }
-      addConnections(report, status, sources);
-      idQueries.addTo(report, status.members(), System.currentTimeMillis());
-      report
-          .setReady(report.getFailedChecksCount() == 0)
-          .addAllSources(trackFeeders(status, sources));
-      replica.publishReport(report.build());
-    } catch (RuntimeException e) {
-      if (!scheduler.isShutdown()) {
-        LOG.warn(
-            "event=node_report_failed {}; the other members see an outdated state of this node"
-                + " until a retry succeeds; report a bug if it repeats",
-            e.toString());
-      }
+    NodeReport.Builder report = problems.findings().toBuilder();
+    readiness.readinessChecks().stream()
+        .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
+        .forEach(check -> report.addFailedChecks(check.type().label()));
+    ReplicaStatus status = replica.status();
+    List<Source> sources;
+    try (StoreView view = replica.store().view()) {
+      sources = view.sources();
     }
+    addConnections(report, status, sources);
+    idQueries.addTo(report, status.members(), System.currentTimeMillis());
+    report
+        .setReady(report.getFailedChecksCount() == 0)
+        .addAllSources(trackFeeders(status, sources));
+    replica.publishReport(report.build());
   }
 
   private void addConnections(
@@ -122,8 +108,16 @@ public final class NodeReporter implements AutoCloseable {
     return reports;
   }
 
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.warn(
+        "event=node_report_failed {}; the other members see an outdated state of this node"
+            + " until a retry succeeds; report a bug if it repeats",
+        summary,
+        failure);
+  }
+
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

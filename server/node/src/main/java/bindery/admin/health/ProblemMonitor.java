@@ -1,6 +1,6 @@
 package bindery.admin.health;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.Replica;
@@ -8,9 +8,6 @@ import bindery.store.StoreView;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -25,8 +22,8 @@ public final class ProblemMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProblemMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("problem-watch"));
+  private final BackgroundRunner runner =
+      new BackgroundRunner("problem-watch", ProblemMonitor::logFailure);
   private final Replica replica;
   private final RepairGracePeriod gracePeriod = new RepairGracePeriod();
   private final SourceWarningLogger logger = new SourceWarningLogger();
@@ -41,12 +38,7 @@ public final class ProblemMonitor implements AutoCloseable {
   /** Starts polling. Close the monitor before the replica. */
   public static ProblemMonitor start(Replica replica) {
     ProblemMonitor monitor = new ProblemMonitor(replica);
-    var unused =
-        monitor.scheduler.scheduleWithFixedDelay(
-            monitor::poll,
-            POLL_INTERVAL.toMillis(),
-            POLL_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    monitor.runner.repeat("problem-check", POLL_INTERVAL, POLL_INTERVAL, monitor::poll);
     return monitor;
   }
 
@@ -99,18 +91,19 @@ public final class ProblemMonitor implements AutoCloseable {
         report.setUnlinked(unlinked.poll(view));
       }
       findings = report.build();
-    } catch (RuntimeException e) {
-      if (!scheduler.isShutdown()) {
-        LOG.warn(
-            "event=source_watch_failed {}; the periodic check for problems failed and"
-                + " will be retried; report a bug if it repeats",
-            e.toString());
-      }
     }
+  }
+
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.warn(
+        "event=source_watch_failed {}; the periodic check for problems failed and"
+            + " will be retried; report a bug if it repeats",
+        summary,
+        failure);
   }
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,10 +1,7 @@
 package bindery.admin.health;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import java.time.Duration;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -20,8 +17,8 @@ public final class ReadinessMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReadinessMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("readiness-watch"));
+  private final BackgroundRunner runner =
+      new BackgroundRunner("readiness-watch", ReadinessMonitor::logFailure);
   private final Readiness readiness;
   private final BooleanSupplier isStopping;
   private final Consumer<Boolean> listener;
@@ -39,42 +36,41 @@ public final class ReadinessMonitor implements AutoCloseable {
   public static ReadinessMonitor start(
       Readiness readiness, BooleanSupplier isStopping, Consumer<Boolean> listener) {
     ReadinessMonitor monitor = new ReadinessMonitor(readiness, isStopping, listener);
-    var unused =
-        monitor.scheduler.scheduleWithFixedDelay(
-            monitor::poll, 0, POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    monitor.runner.repeat("readiness-check", Duration.ZERO, POLL_INTERVAL, monitor::poll);
     return monitor;
   }
 
   void poll() {
-    try {
-      boolean isReady = readiness.isReady();
-      if (last != null && last == isReady) {
-        return;
-      }
-      listener.accept(isReady);
-      if (isReady) {
-        LOG.info("event=ready the node has passed its readiness checks and can serve requests");
-      } else if (last != null && !isStopping.getAsBoolean()) {
-        // A node that starts or stops is expected to be unready.
-        LOG.warn(
-            "event=not_ready {}; the node is not ready to serve until these checks pass;"
-                + " run bindery health",
-            readiness.readinessChecks().stream()
-                .filter(check -> !check.isOk())
-                .map(check -> check.type().label() + ": " + check.text())
-                .collect(Collectors.joining("; ")));
-      }
-      last = isReady;
-    } catch (RuntimeException e) {
-      LOG.warn(
-          "event=readiness_watch_failed {}; the periodic readiness check failed to run and"
-              + " will be retried; report a bug if it repeats",
-          e.toString());
+    boolean isReady = readiness.isReady();
+    if (last != null && last == isReady) {
+      return;
     }
+    listener.accept(isReady);
+    if (isReady) {
+      LOG.info("event=ready the node has passed its readiness checks and can serve requests");
+    } else if (last != null && !isStopping.getAsBoolean()) {
+      // A node that starts or stops is expected to be unready.
+      LOG.warn(
+          "event=not_ready {}; the node is not ready to serve until these checks pass;"
+              + " run bindery health",
+          readiness.readinessChecks().stream()
+              .filter(check -> !check.isOk())
+              .map(check -> check.type().label() + ": " + check.text())
+              .collect(Collectors.joining("; ")));
+    }
+    last = isReady;
+  }
+
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.warn(
+        "event=readiness_watch_failed {}; the periodic readiness check failed to run and"
+            + " will be retried; report a bug if it repeats",
+        summary,
+        failure);
   }
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,15 +1,12 @@
 package bindery.node.config;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.base.Plural;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.tls.ValidityPolicy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,8 +24,7 @@ public final class ConfigReloader implements AutoCloseable {
   private final ConfigSource source;
   private final Consumer<List<RequestorRule>> requestorListener;
   private final Consumer<List<String>> proxyListener;
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("config-watch"));
+  private final BackgroundRunner runner = new BackgroundRunner("config-watch");
 
   private volatile Optional<String> problem = Optional.empty();
 
@@ -56,12 +52,7 @@ public final class ConfigReloader implements AutoCloseable {
       Consumer<List<RequestorRule>> requestorListener,
       Consumer<List<String>> proxyListener) {
     ConfigReloader reloader = new ConfigReloader(source, current, requestorListener, proxyListener);
-    var unused =
-        reloader.scheduler.scheduleWithFixedDelay(
-            reloader::poll,
-            POLL_INTERVAL.toMillis(),
-            POLL_INTERVAL.toMillis(),
-            TimeUnit.MILLISECONDS);
+    reloader.runner.repeat("config-reload", POLL_INTERVAL, POLL_INTERVAL, reloader::poll);
     return reloader;
   }
 
@@ -157,6 +148,6 @@ public final class ConfigReloader implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
   }
 }

@@ -1,6 +1,6 @@
 package bindery.query.active;
 
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.model.Duid;
 import bindery.query.AnswerFactory;
 import bindery.query.AnswerPlan;
@@ -15,12 +15,9 @@ import bindery.wire.ActiveQuery;
 import bindery.wire.ReplyEncoder;
 import bindery.wire.StatusCode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -39,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class ActiveAnswerService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ActiveAnswerService.class);
 
-  private static final long CHECK_INTERVAL_MILLIS = 1_000;
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final AnswerFactory answers;
   private final Supplier<StoreView> views;
@@ -51,15 +48,18 @@ public final class ActiveAnswerService implements AutoCloseable {
   private final SubscriptionIndex index = new SubscriptionIndex();
   private final LeaseExpiryTracker expiryTracker = new LeaseExpiryTracker();
   private final AtomicInteger totalPending = new AtomicInteger();
-  private final ScheduledExecutorService scheduler =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("active-leasequery-looks"));
+  private final BackgroundRunner runner = new BackgroundRunner("active-leasequery-looks");
 
   // Null while no answer is open.
-  @GuardedBy("this") private @Nullable ChangeDispatcher dispatcher;
+  @GuardedBy("this")
+  private @Nullable ChangeDispatcher dispatcher;
 
-  @GuardedBy("this") private @Nullable ScheduledFuture<?> checkTask;
+  // The check starts with the first answer, and does nothing while no answer is open.
+  @GuardedBy("this")
+  private boolean isCheckStarted;
 
-  @GuardedBy("this") private int openAnswers;
+  @GuardedBy("this")
+  private int openAnswers;
 
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
@@ -127,12 +127,10 @@ public final class ActiveAnswerService implements AutoCloseable {
       }
       lastAdvanceNanos = nanoClock.getAsLong();
       dispatcher = running;
-      checkTask =
-          scheduler.scheduleWithFixedDelay(
-              this::runPeriodicCheck,
-              CHECK_INTERVAL_MILLIS,
-              CHECK_INTERVAL_MILLIS,
-              TimeUnit.MILLISECONDS);
+      if (!isCheckStarted) {
+        runner.repeat("active-query-check", CHECK_INTERVAL, CHECK_INTERVAL, this::runPeriodicCheck);
+        isCheckStarted = true;
+      }
     }
     openAnswers++;
     return running;
@@ -145,7 +143,8 @@ public final class ActiveAnswerService implements AutoCloseable {
     }
   }
 
-  @GuardedBy("checkLock") private void checkExpiriesAndClock() {
+  @GuardedBy("checkLock")
+  private void checkExpiriesAndClock() {
     ChangeDispatcher running;
     synchronized (this) {
       running = dispatcher;
@@ -200,10 +199,6 @@ public final class ActiveAnswerService implements AutoCloseable {
       dispatcher = null;
       expiryTracker.reset();
     }
-    if (checkTask != null) {
-      checkTask.cancel(false);
-      checkTask = null;
-    }
   }
 
   StoreView view() {
@@ -234,7 +229,7 @@ public final class ActiveAnswerService implements AutoCloseable {
 
   @Override
   public void close() {
-    scheduler.shutdownNow();
+    runner.close();
     stopDispatcher();
   }
 }

@@ -1,5 +1,6 @@
 package bindery.kea.ha.reconcile;
 
+import bindery.base.BackgroundRunner;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.CoverageSender;
 import bindery.kea.ha.feed.HeartbeatSender;
@@ -40,7 +41,8 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private final ClusterFeed feed;
   private final Duration reconcileEvery;
   private final BooleanSupplier isReady;
-  private final Thread thread;
+  private final BackgroundRunner runner =
+      new BackgroundRunner("kea-watch", HaMaintenanceLoop::logFailure);
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private final AtomicBoolean isPollRequested = new AtomicBoolean();
 
@@ -52,7 +54,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private long stalledCauseCount = NONE;
   private Duration retryDelay = RETRY_DELAY_MIN;
   private volatile boolean isRunning;
-  private volatile boolean closed;
 
   /**
    * Creates the loop without starting it.
@@ -81,12 +82,10 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     this.feed = feed;
     this.reconcileEvery = reconcileEvery;
     this.isReady = isReady;
-    thread = new Thread(this::run, "kea-watch");
-    thread.setDaemon(true);
   }
 
   public void start() {
-    thread.start();
+    runner.repeat("kea-maintenance", Duration.ZERO, TICK, this::run);
   }
 
   /**
@@ -111,24 +110,22 @@ public final class HaMaintenanceLoop implements AutoCloseable {
         : reconciler.interval().toSeconds() + " s after the last complete one";
   }
 
-  private void run() {
+  private void run() throws InterruptedException {
     try {
-      while (!closed) {
-        try {
-          tick();
-        } catch (RuntimeException e) {
-          LOG.error(
-              "event=kea_watch_failed internal error while monitoring or reconciling with"
-                  + " Kea; the feeder continues and will reconcile all leases; this is a bug,"
-                  + " please report it",
-              e);
-          gaps.open("internal error (report a bug with the feeder's log): " + e);
-        }
-        scheduler.sleep(TICK);
-      }
-    } catch (InterruptedException e) {
-      LOG.debug("event=kea_watch_over stopped monitoring Kea");
+      tick();
+    } catch (RuntimeException | Error e) {
+      gaps.open("internal error (report a bug with the feeder's log): " + e);
+      throw e;
     }
+  }
+
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.error(
+        "event=kea_watch_failed {}; internal error while monitoring or reconciling with"
+            + " Kea; the feeder continues and will reconcile all leases; this is a bug,"
+            + " please report it",
+        summary,
+        failure);
   }
 
   /** Does the work that is due. A simulation calls this instead of {@link #start}. */
@@ -217,7 +214,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    closed = true;
-    thread.interrupt();
+    runner.close();
   }
 }

@@ -1,0 +1,146 @@
+package bindery.base;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.FreePorts;
+import bindery.cli.cert.TestCertificates;
+import bindery.client.ClientOptions;
+import bindery.client.LeasequeryClient;
+import bindery.client.UnreachableException;
+import bindery.kea.ha.FakeKeaHaServer;
+import bindery.model.Duid;
+import bindery.model.HostPort;
+import bindery.node.Node;
+import bindery.node.config.ConfigSource;
+import bindery.tls.CapturedLog;
+import bindery.tls.TlsFiles;
+import bindery.wire.ActiveQuery;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.bridge.SLF4JBridgeHandler;
+
+/** Makes the periodic tasks of a real node and its Kea connector throw. */
+final class BackgroundTasksTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
+
+  // These tasks run other tasks as their steps.
+  private static final Set<String> ROUNDS = Set.of("housekeeping", "kea-links");
+
+  private static final Set<String> TASKS =
+      Set.of(
+          """
+          membership admission-heartbeats heartbeats disk-health metadata-repair join-marker
+          checkpoint-marker removal-check checkpoint-expiry checkpoint-install checkpoint-cleanup
+          read-barrier clock-skew divergence connection-stall local-stall follower-stall partition
+          bootstrap snapshot jobs
+          apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub
+          memory-probe tls-reload config-reload node-report problem-check readiness-check
+          metric-history read-point-refresh suppressed-warnings active-query-check
+          kea-source-check kea-link-import kea-checks kea-maintenance
+          """
+              .split("\\s+"));
+
+  private final Consumer<String> original = BackgroundRunner.beforeRun;
+  private final String leasequery = FreePorts.nextAddress();
+  @AutoClose private final CapturedLog log = CapturedLog.of("bindery");
+  @AutoClose private final FakeKeaHaServer kea = new FakeKeaHaServer();
+  @TempDir private Path directory = Path.of("");
+
+  BackgroundTasksTest() throws IOException {}
+
+  @BeforeEach
+  void forwardJdkLog() {
+    SLF4JBridgeHandler.install();
+  }
+
+  @AfterEach
+  void restore() {
+    BackgroundRunner.beforeRun = original;
+    SLF4JBridgeHandler.uninstall();
+  }
+
+  @Test
+  void node_everyTaskThrows_logsEachAndKeepsRunningAll() throws Exception {
+    kea.configure("{ \"subnet6\": [ { \"id\": 5, \"subnet\": \"2001:db8:5::/64\" } ] }");
+    kea.addLease(7);
+    ConfigSource source = configuration();
+    try (Node node = Node.start(source, source.load())) {
+      await().atMost(TIMEOUT).until(() -> linesWith("event=kea_reconciled") > 0);
+      await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(this::subscribe);
+
+      // Each task gets its turn although all the others keep throwing, also those before it.
+      awaitRuns(TASKS, /* failing= */ TASKS);
+      awaitRuns(ROUNDS, /* failing= */ ROUNDS);
+      Set<String> all = new HashSet<>(TASKS);
+      all.addAll(ROUNDS);
+      awaitRuns(all, /* failing= */ Set.of());
+
+      assertThat(all).filteredOn(name -> linesWith("task=" + name + " ") == 0).isEmpty();
+      assertThat(node.exitCode()).isZero();
+      long reconciliations = linesWith("event=kea_reconciled");
+      node.reload();
+      await().atMost(TIMEOUT).until(() -> linesWith("event=kea_reconciled") > reconciliations);
+    }
+  }
+
+  private static void awaitRuns(Set<String> awaited, Set<String> failing) {
+    Set<String> started = ConcurrentHashMap.newKeySet();
+    BackgroundRunner.beforeRun =
+        name -> {
+          started.add(name);
+          if (failing.contains(name)) {
+            // An Error, because a guard against exceptions would miss it.
+            throw new NoClassDefFoundError("injected");
+          }
+        };
+    await().atMost(TIMEOUT).untilAsserted(() -> assertThat(started).containsAll(awaited));
+  }
+
+  // The first active leasequery starts a task.
+  private void subscribe() throws UnreachableException {
+    try (LeasequeryClient client =
+        LeasequeryClient.connect(List.of(HostPort.parse(leasequery)), ClientOptions.DEFAULTS)) {
+      Duid requestor = Duid.parse("00:03:00:01:00:11:22:33:44:55");
+      var unused = client.follow(ActiveQuery.ofAll(1, requestor), message -> false);
+    }
+  }
+
+  private long linesWith(String text) {
+    return log.lines().stream().filter(line -> line.contains(text)).count();
+  }
+
+  private ConfigSource configuration() throws Exception {
+    TlsFiles tls = new TestCertificates(directory.resolve("ca"), "bindery").node("n1", "127.0.0.1");
+    Map<String, String> flags = new HashMap<>();
+    for (String listener : List.of("raft.", "api.", "http.", "kea-ha.", "leasequery.tls-")) {
+      flags.put(listener + "listen", FreePorts.nextAddress());
+    }
+    flags.put("leasequery.listen", leasequery);
+    flags.put("leasequery.active", "any");
+    flags.put("data", directory.resolve("data").toString());
+    flags.put("raft.election-timeout", "300ms");
+    flags.put("kea-ha.source", "kea1");
+    flags.put("kea-ha.urls", kea.uri().toString());
+    Path file =
+        Files.writeString(
+            directory.resolve("bindery.yaml"),
+            "tls: { ca: %s, cert: %s, key: %s }\n"
+                .formatted(tls.ca(), tls.certificate(), tls.key()));
+    return new ConfigSource(flags, Map.of(), file);
+  }
+}
