@@ -11,6 +11,7 @@ import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.router.ParsedClientData;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -30,16 +31,21 @@ final class BadDayCustomers {
   // Even, so that these customers are on port 1. They are so few that a router's limit on removals
   // does not protect them.
   private static final int OVERFLOW_ONE_IN = 10;
-  private static final int LIFETIME_SECONDS = (int) BadDayKeaConfig.LIFETIME.toSeconds();
+  // A minority on each port, so that the median lifetime is the long one.
+  private static final int SHORT_LIFETIME_ONE_IN = 3;
+  // No day has this many customers.
+  private static final int FIRST_TEST_CLIENT = 0xf000;
 
   private final SimulatedTime time;
   private final Random random;
   private final boolean hasOverflowSubnet;
+  private final Duration shortestLifetime;
   private final Map<Integer, Grant> grants = new TreeMap<>();
   private final List<Grant> revoked = new ArrayList<>();
   private final Set<Integer> vanishing = new HashSet<>();
   private int prefixLength = INITIAL_PREFIX_LENGTH;
   private int customerCount;
+  private int testClientCount;
 
   /**
    * One reply of Kea. Times are seconds since 1970.
@@ -72,6 +78,7 @@ final class BadDayCustomers {
     this.time = time;
     random = new Random(day.seed());
     hasOverflowSubnet = day.has(BadDay.Feature.OVERFLOW_SUBNET);
+    shortestLifetime = day.shortestLifetime();
   }
 
   /** Returns each customer's last grant, even if it has ended, unless it was revoked. */
@@ -108,6 +115,11 @@ final class BadDayCustomers {
     connect(server, customer);
   }
 
+  /** Connects a client that is no customer, and so needs no route. */
+  void addTestClient(BadDayKeaHost server) throws IOException {
+    var unused = request(server, FIRST_TEST_CLIENT + testClientCount++, 0);
+  }
+
   /** Gets a prefix for a customer who has none. */
   void connect(BadDayKeaHost server, int customer) throws IOException {
     grants.put(customer, request(server, customer, 0));
@@ -118,7 +130,7 @@ final class BadDayCustomers {
     for (Grant grant : grants()) {
       long remaining = grant.end() - time.now();
       if (remaining > 0
-          && remaining <= LIFETIME_SECONDS / 2
+          && remaining <= lifetimeSeconds(grant.customer()) / 2
           && !vanishing.contains(grant.customer())) {
         grants.put(grant.customer(), request(server, grant.customer(), grant.serial() + 1));
       }
@@ -129,6 +141,11 @@ final class BadDayCustomers {
     return BadDay.PORTS.get(customer % BadDay.PORTS.size());
   }
 
+  private int lifetimeSeconds(int customer) {
+    boolean isShort = customer % SHORT_LIFETIME_ONE_IN == 0;
+    return (int) (isShort ? shortestLifetime : BadDayKeaConfig.LIFETIME).toSeconds();
+  }
+
   private Grant request(BadDayKeaHost server, int customer, int serial) throws IOException {
     // Renewals are Rebinds, which either server of a pair accepts.
     int type = serial == 0 ? RawDhcpMessage.SOLICIT : RawDhcpMessage.REBIND;
@@ -137,13 +154,14 @@ final class BadDayCustomers {
             Ia.prefix(1),
             wantedAddress(customer),
             prefixLength,
-            LIFETIME_SECONDS - serial,
-            LIFETIME_SECONDS);
+            lifetimeSeconds(customer) - serial,
+            lifetimeSeconds(customer));
     DhcpLease lease = new Customer(customer, port(customer)).request(server.address(), type, hint);
     assertThat(lease.key())
         .as("the granted prefix")
         .isEqualTo(DhcpLease.keyOf(wantedAddress(customer) + "/" + prefixLength));
     long valid = lease.validSeconds();
+    assertThat(valid).as("the valid lifetime").isEqualTo(lifetimeSeconds(customer));
     assertThat(valid - lease.preferredSeconds())
         .as("valid minus preferred lifetime")
         .isEqualTo(serial);

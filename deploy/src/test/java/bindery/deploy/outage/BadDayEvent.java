@@ -26,8 +26,8 @@ enum BadDayEvent {
   STANDBY_CLOCK_AHEAD,
   FEEDERS_STOP,
   /**
-   * The feeders return after more than a lifetime. Every minute is judged, which needs a healthy
-   * deployment, so this can only be the first event.
+   * The feeders return after more than the shortest lifetime. Every minute is judged, which needs a
+   * healthy deployment.
    */
   LONG_FEEDER_OUTAGE,
   /** The feeders restart without their state directories. */
@@ -48,20 +48,39 @@ enum BadDayEvent {
   /** Another feeder starts to report the same leases as a second source. */
   NEW_SOURCE,
   /** The feeders continue under a new source name, and nobody removes the old source. */
-  RETIRED_SOURCE;
+  RETIRED_SOURCE,
+  /**
+   * Kea crashes, and its feeder keeps running. The spare host starts Kea with the same leases, and
+   * a feeder with the same name.
+   */
+  FEEDER_OUTLIVES_KEA,
+  /** The spare host runs for more than a minute. Then Kea moves to it, and the old host stops. */
+  MOVE_AFTER_LONG_OVERLAP,
+  /** After a move, the new host stops, and Kea returns to the first one with its current leases. */
+  MOVE_BACK,
+  /**
+   * A copy of Kea's host boots, and serves a few test clients. After more than a minute, the
+   * original reboots. The copy runs for the rest of the day.
+   */
+  COPY_WAITS_DURING_REBOOT,
+  /**
+   * The operator imports Kea's current lease file while the feeders run. A {@code kea-csv} feeder
+   * has been reading an outdated file, because Kea's file has a new name. The operator restarts
+   * that feeder after the import has been judged.
+   */
+  IMPORT;
 
   boolean appliesTo(BadDay.Setup setup) {
     return switch (this) {
       case PRIMARY_LOSES_POWER, STANDBY_CLOCK_AHEAD -> setup.serverCount() == 2;
       case LEASE_FILE_LOST -> setup.serverCount() == 1;
-      default -> !setsKeaClock() || setup.serverCount() == 1;
+      default -> !(setsKeaClock() || needsSpareHost()) || setup.serverCount() == 1;
     };
   }
 
   /** Returns false if this event needs something that the earlier one has taken away. */
   boolean canFollow(BadDayEvent earlier) {
     return this != earlier
-        && this != LONG_FEEDER_OUTAGE
         && switch (earlier) {
           case ONLY_ONE_NODE_RETURNS ->
               this == KEA_LOSES_POWER || this == FEEDERS_STOP || setsNodeClocks();
@@ -73,6 +92,14 @@ enum BadDayEvent {
           case RETIRED_SOURCE -> this != PREFIX_LENGTH_CHANGES;
           default -> true;
         };
+  }
+
+  boolean movesKea() {
+    return this == FEEDER_OUTLIVES_KEA || this == MOVE_AFTER_LONG_OVERLAP || this == MOVE_BACK;
+  }
+
+  boolean needsSpareHost() {
+    return movesKea() || this == COPY_WAITS_DURING_REBOOT;
   }
 
   private boolean setsKeaClock() {

@@ -5,6 +5,7 @@ import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaSubnet;
 import bindery.deploy.testbed.kea.KeaVersion;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
@@ -14,6 +15,7 @@ import java.util.List;
  */
 final class BadDayKeaConfig {
   static final Duration LIFETIME = Duration.ofMinutes(30);
+  static final Duration SHORT_LIFETIME = Duration.ofMinutes(10);
   static final int INITIAL_PREFIX_LENGTH = 56;
   static final int CHANGED_PREFIX_LENGTH = 52;
 
@@ -24,6 +26,7 @@ final class BadDayKeaConfig {
   private final int host;
   private boolean arePortsShared = true;
   private int prefixLength = INITIAL_PREFIX_LENGTH;
+  private Path leaseFile = Path.of(KeaConfig.LEASE_FILE);
 
   BadDayKeaConfig(BadDay day, int host) {
     this.day = day;
@@ -39,15 +42,25 @@ final class BadDayKeaConfig {
     prefixLength = CHANGED_PREFIX_LENGTH;
   }
 
+  void renameLeaseFile() {
+    leaseFile = leaseFile.resolveSibling("dhcp6.leases");
+  }
+
+  Path leaseFileName() {
+    return leaseFile.getFileName();
+  }
+
   /** Returns the configuration with the subnets of these ports. */
   KeaConfig build(List<Integer> ports) throws IOException {
     // Kea's timers do not follow skipped time, so the drill triggers the reclamation by command.
     KeaConfig config =
         new KeaConfig(KeaVersion.SID, host)
-            .leaseFile(KeaConfig.LEASE_FILE, 0)
+            .leaseFile(leaseFile.toString(), 0)
             .reclaimEvery(0)
             .withoutLeaseCache()
             .set("valid-lifetime", LIFETIME.toSeconds())
+            .set("min-valid-lifetime", day.shortestLifetime().toSeconds())
+            .set("max-valid-lifetime", LIFETIME.toSeconds())
             .set("preferred-lifetime", LIFETIME.toSeconds())
             .set("min-preferred-lifetime", 1)
             .set("max-preferred-lifetime", LIFETIME.toSeconds())
@@ -75,10 +88,11 @@ final class BadDayKeaConfig {
 
   private HaRelationship relationship() {
     boolean isPair = day.setup().serverCount() == 2;
+    int primary = isPair ? 1 : host;
     HaRelationship relationship =
         new HaRelationship("kea" + host, isPair ? "hot-standby" : "passive-backup")
             .failoverAfter(Duration.ofSeconds(5))
-            .peer("kea1", HaRelationship.url(1), "primary");
+            .peer("kea" + primary, HaRelationship.url(primary), "primary");
     if (isPair) {
       relationship.peer("kea2", HaRelationship.url(2), "standby");
     }

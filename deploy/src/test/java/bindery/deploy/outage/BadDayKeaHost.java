@@ -1,5 +1,7 @@
 package bindery.deploy.outage;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.HaRelationship;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
@@ -10,6 +12,8 @@ import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +25,10 @@ import java.util.regex.Pattern;
  */
 final class BadDayKeaHost {
   private static final Pattern RESYNC_ENDED = Pattern.compile("resynced|event=kea_reconciled");
+  private static final Pattern WAITS_OR_FEEDS =
+      Pattern.compile("event=feeder_name_in_use|" + RESYNC_ENDED.pattern());
+  private static final String SOURCE = "kea";
+  private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
 
   private final Testbed testbed;
   private final BadDay.Setup setup;
@@ -31,6 +39,7 @@ final class BadDayKeaHost {
   private final List<RestartableProcess> feeders = new ArrayList<>();
   private final BadDayKeaConfig config;
   private boolean areFeedersStarted;
+  private boolean isFeedersFileOutdated;
 
   /** Prepares the host with this number in {@link KeaHostNamespaces}, without starting anything. */
   BadDayKeaHost(Testbed testbed, BadDay day, int number, SimulatedTime time) throws IOException {
@@ -41,7 +50,7 @@ final class BadDayKeaHost {
     states = testbed.stateDirectory().resolve("kea" + number);
     kea = testbed.addKea(config.build(BadDay.PORTS));
     clock = kea.useClock(time);
-    addFeeder("kea", setup.usesHaHook());
+    addFeeder(SOURCE, setup.usesHaHook());
   }
 
   SimulatedTime.HostClock clock() {
@@ -91,7 +100,41 @@ final class BadDayKeaHost {
   }
 
   void deleteLeaseFile() throws IOException {
-    Files.delete(kea.leaseFile());
+    Files.delete(leaseFile());
+  }
+
+  /** Replaces this host's lease file with a copy of another's, as rsync does. Kea must not run. */
+  void copyLeaseFileFrom(BadDayKeaHost other) throws IOException {
+    Path copy = Files.copy(other.leaseFile(), leaseFile().resolveSibling("incoming"));
+    Files.move(copy, leaseFile(), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /**
+   * Restarts Kea with a copy of its lease file under another name. The running feeder stays on the
+   * old file until it restarts. Waits until the feeder reports that.
+   */
+  void renameLeaseFile() throws IOException {
+    killKea();
+    Path old = leaseFile();
+    config.renameLeaseFile();
+    Files.copy(old, leaseFile());
+    isFeedersFileOutdated = true;
+    startKea();
+    feeders.get(0).awaitLog("lease-file");
+  }
+
+  /** Imports Kea's current lease file into the feeders' source, as an operator would. */
+  void importLeaseFile() {
+    RestartableProcess command =
+        testbed.addFeeder("import", List.of("kea-csv", leaseFile().toString(), "--source", SOURCE));
+    kea.moveToHost(command);
+    command.setEnvironment(clock.environment());
+    command.start();
+    assertThat(command.awaitExit(IMPORT_TIMEOUT)).as("the import's exit code").isZero();
+  }
+
+  private Path leaseFile() {
+    return kea.leaseDirectory().resolve(config.leaseFileName());
   }
 
   void powerOff() {
@@ -104,9 +147,12 @@ final class BadDayKeaHost {
     Path state = Files.createDirectories(states.resolve(source));
     List<String> command = new ArrayList<>();
     if (usesHaHook) {
-      command.addAll(List.of("kea-ha", "--state", state.toString(), "--feeder", "kea" + number));
+      boolean isPair = setup.serverCount() == 2;
+      // The spare host of a single server uses the same name as the first host.
+      String name = "kea" + (isPair ? number : 1);
+      command.addAll(List.of("kea-ha", "--state", state.toString(), "--feeder", name));
       // The standby is first, because the order must not decide whose clock counts.
-      for (int host = setup.serverCount(); host > 0; host--) {
+      for (int host : isPair ? List.of(2, 1) : List.of(number)) {
         command.addAll(List.of("--kea", HaRelationship.url(host)));
       }
     } else {
@@ -138,17 +184,30 @@ final class BadDayKeaHost {
     areFeedersStarted = true;
   }
 
+  /** Starts each stopped feeder, and waits until it has resynced or waits for its name. */
+  void startFeedersBesideAnotherHost() {
+    for (RestartableProcess feeder : feeders) {
+      if (!feeder.isAlive()) {
+        int logLength = feeder.log().length();
+        feeder.start();
+        awaitLog(feeder, "the start", WAITS_OR_FEEDS, logLength);
+      }
+    }
+    areFeedersStarted = true;
+  }
+
   void killFeeders() {
     feeders.forEach(RestartableProcess::kill);
     areFeedersStarted = false;
+    isFeedersFileOutdated = false;
   }
 
-  /** Returns true if Kea and its feeders run. Fails if a feeder has exited by itself. */
+  /** Returns true if Kea runs and its feeders follow it. Fails if a feeder has exited by itself. */
   boolean isFeeding() {
     if (areFeedersStarted) {
       feeders.forEach(RestartableProcess::requireAlive);
     }
-    return areFeedersStarted && isKeaRunning();
+    return areFeedersStarted && !isFeedersFileOutdated && isKeaRunning();
   }
 
   void deleteFeederState() {
@@ -166,10 +225,14 @@ final class BadDayKeaHost {
         feeder.reload();
       }
       feeder.start();
-      BadDayRun.waitFor("a resync of " + feeder.name())
-          .failFast(feeder::requireAlive)
-          .until(() -> RESYNC_ENDED.matcher(feeder.log()).find(logLength));
+      awaitLog(feeder, "a resync", RESYNC_ENDED, logLength);
     }
     areFeedersStarted = true;
+  }
+
+  private static void awaitLog(RestartableProcess feeder, String what, Pattern text, int offset) {
+    BadDayRun.waitFor(what + " of " + feeder.name())
+        .failFast(feeder::requireAlive)
+        .until(() -> text.matcher(feeder.log()).find(offset));
   }
 }

@@ -37,31 +37,41 @@ final class BadDayRun {
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   // In real time. A node saves its commit index every second.
   private static final Duration COMMIT_INDEX_DELAY = Duration.ofSeconds(2);
+  // In real time. A feeder that waits takes over 5 s after the other has stopped, and a running
+  // one notices an import within a few seconds.
+  private static final Duration FEEDER_REACTION_TIME = Duration.ofSeconds(12);
+  // In real time, because a feeder measures its wait of one minute with the monotonic clock.
+  private static final Duration LONG_OVERLAP = Duration.ofSeconds(65);
+  // Longer than half of a lifetime, so that leases of renewing customers expire in the cluster.
+  private static final Duration ON_OUTDATED_FILE = Duration.ofMinutes(20);
   private static final long DAY_TIMEOUT_MINUTES = 15;
   private static final int NEW_CUSTOMERS_PER_STEP = 2;
   private static final int EARLY_CUSTOMERS = 10;
 
   private final long startNanos = System.nanoTime();
   private final SimulatedTime time = new SimulatedTime();
+  private final BadDay day;
+  // The hosts that serve the customers. A move replaces the first.
   private final List<BadDayKeaHost> hosts = new ArrayList<>();
-  private final BadDayKeaHost primary;
   private final BadDayCluster cluster;
   private final BadDayCustomers customers;
   private final RouteOracle oracle;
   private final RouteJudge judge;
+  private final BadDaySpareHost spare;
 
   private BadDayRun(BadDay day, Testbed testbed) throws IOException {
-    KeaHostNamespaces.create(day.setup().serverCount());
+    this.day = day;
+    KeaHostNamespaces.create(day.hostCount());
     Router.createPorts(BadDay.PORTS);
     cluster = new BadDayCluster(testbed, day, time);
     for (int number = 1; number <= day.setup().serverCount(); number++) {
       hosts.add(new BadDayKeaHost(testbed, day, number, time));
     }
-    primary = hosts.get(0);
 
     customers = new BadDayCustomers(time, day);
     oracle = new RouteOracle(day, time, customers, cluster, hosts);
     judge = new RouteJudge(testbed, cluster, oracle);
+    spare = new BadDaySpareHost(testbed, day, time, customers);
   }
 
   /** Runs a day in a new process, and prints its result. */
@@ -74,10 +84,7 @@ final class BadDayRun {
       Testbed.run(
           directory,
           DAY_TIMEOUT_MINUTES,
-          testbed -> {
-            BadDay day = BadDay.named(name);
-            new BadDayRun(day, testbed).run(day);
-          });
+          testbed -> new BadDayRun(BadDay.named(name), testbed).run());
       result = "passed";
     } finally {
       System.out.println("day " + name + ": " + result);
@@ -93,7 +100,11 @@ final class BadDayRun {
         .pollInterval(Duration.ofMillis(200));
   }
 
-  private void run(BadDay day) throws IOException, InterruptedException {
+  private BadDayKeaHost primary() {
+    return hosts.get(0);
+  }
+
+  private void run() throws IOException, InterruptedException {
     // Kea first runs alone, so that it has leases of every age.
     startKeaServers();
     pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
@@ -114,7 +125,7 @@ final class BadDayRun {
     }
     // Only after this wait could HAProxy turn to Kea too early.
     if (day.has(BadDay.Feature.HAPROXY)
-        && primary.isKeaRunning()
+        && primary().isKeaRunning()
         && cluster.hasQuorum()
         && !oracle.isFed()) {
       cluster.awaitSourcesDisconnected();
@@ -139,24 +150,24 @@ final class BadDayRun {
       case ONLY_ONE_NODE_RETURNS -> restartOneNodeAlone();
       case LEADER_LOSES_POWER -> cluster.killLeader();
       case KEA_LOSES_POWER -> hosts.forEach(BadDayKeaHost::powerOff);
-      case PRIMARY_LOSES_POWER -> primary.powerOff();
+      case PRIMARY_LOSES_POWER -> primary().powerOff();
       case NODE_CLOCKS_AHEAD -> cluster.clock().setError(LARGE_CLOCK_ERROR);
       case NODE_CLOCKS_BEHIND -> cluster.clock().setError(LARGE_CLOCK_ERROR.negated());
-      case KEA_CLOCK_AHEAD -> primary.clock().setError(SMALL_CLOCK_ERROR);
-      case KEA_CLOCK_BEHIND -> primary.clock().setError(SMALL_CLOCK_ERROR.negated());
+      case KEA_CLOCK_AHEAD -> primary().clock().setError(SMALL_CLOCK_ERROR);
+      case KEA_CLOCK_BEHIND -> primary().clock().setError(SMALL_CLOCK_ERROR.negated());
       case KEA_BOOTS_AHEAD -> {
-        primary.powerOff();
+        primary().powerOff();
         grantWhileAhead();
-        primary.clock().setError(Duration.ZERO);
+        primary().clock().setError(Duration.ZERO);
       }
       case KEA_STOPS_WHILE_AHEAD -> {
         grantWhileAhead();
-        primary.killKea();
-        primary.clock().setError(Duration.ZERO);
+        primary().killKea();
+        primary().clock().setError(Duration.ZERO);
       }
       case STANDBY_CLOCK_AHEAD -> {
         hosts.get(1).clock().setError(LARGE_CLOCK_ERROR);
-        primary.awaitHaState("terminated");
+        primary().awaitHaState("terminated");
         hosts.forEach(BadDayKeaHost::resync);
       }
       case FEEDERS_STOP -> hosts.forEach(BadDayKeaHost::killFeeders);
@@ -166,7 +177,7 @@ final class BadDayRun {
         hosts.forEach(BadDayKeaHost::deleteFeederState);
         hosts.forEach(BadDayKeaHost::resync);
       }
-      case UNLOADED_CONFIGURATION -> primary.saveConfig(BadDay.PORTS.subList(0, 1));
+      case UNLOADED_CONFIGURATION -> primary().saveConfig(BadDay.PORTS.subList(0, 1));
       case SHARED_NETWORK_SPLIT -> {
         for (BadDayKeaHost host : hosts) {
           host.config().separatePorts();
@@ -179,8 +190,8 @@ final class BadDayRun {
       case PREFIX_LENGTH_CHANGES -> changePrefixLength();
       case RESTORE -> restore();
       case NEW_SOURCE -> {
-        primary.addFeeder("second", false);
-        primary.resync();
+        primary().addFeeder("second", false);
+        primary().resync();
       }
       case RETIRED_SOURCE -> {
         for (BadDayKeaHost host : hosts) {
@@ -188,6 +199,58 @@ final class BadDayRun {
           host.resync();
         }
       }
+      case FEEDER_OUTLIVES_KEA -> {
+        primary().killKea();
+        moveKea();
+      }
+      case MOVE_AFTER_LONG_OVERLAP -> {
+        passLongOverlap();
+        primary().powerOff();
+        moveKea();
+      }
+      case MOVE_BACK -> {
+        primary().powerOff();
+        moveKea();
+      }
+      case COPY_WAITS_DURING_REBOOT -> rebootBesideCopy();
+      case IMPORT -> importLeaseFile();
+    }
+  }
+
+  private void moveKea() throws IOException {
+    hosts.set(0, spare.replace(primary()));
+    judge.redirectProxy(primary());
+    judge.awaitDelivery();
+  }
+
+  // The original keeps serving, so it has leases that the copy lacks.
+  private void passLongOverlap() throws IOException {
+    spare.bootAsCopyOf(primary());
+    pass(BETWEEN_EVENTS);
+    judge.judgeAnswersStayComplete("while both hosts run", LONG_OVERLAP.minus(spare.uptime()));
+    pass(STEP);
+  }
+
+  private void rebootBesideCopy() throws IOException {
+    passLongOverlap();
+    spare.serveTestClients();
+    primary().powerOff();
+    spare.serveTestClients();
+    judge.judgeAnswersStayComplete("while only the copy runs", FEEDER_REACTION_TIME);
+    primary().startKea();
+    primary().startFeeders();
+  }
+
+  private void importLeaseFile() throws IOException {
+    if (!day.setup().usesHaHook()) {
+      primary().renameLeaseFile();
+      pass(ON_OUTDATED_FILE);
+    }
+    primary().importLeaseFile();
+    judge.judgeAnswersStayComplete("after the import", FEEDER_REACTION_TIME);
+    if (!primary().isFeeding()) {
+      primary().killFeeders();
+      primary().startFeeders();
     }
   }
 
@@ -200,7 +263,7 @@ final class BadDayRun {
   private void passLongFeederOutage() throws IOException, InterruptedException {
     hosts.forEach(BadDayKeaHost::killFeeders);
     cluster.awaitSourcesDisconnected();
-    while (oracle.unfedSeconds() < BadDayKeaConfig.LIFETIME.plus(OUTAGE).toSeconds()) {
+    while (oracle.unfedSeconds() < day.shortestLifetime().plus(OUTAGE).toSeconds()) {
       judge.judgeWithoutFeeders();
       pass(Duration.ofMinutes(1));
     }
@@ -219,23 +282,23 @@ final class BadDayRun {
 
   // The second grant follows the feeder's report of the wrong clock, and so confirms it.
   private void grantWhileAhead() throws IOException {
-    primary.clock().setError(LARGE_CLOCK_ERROR);
-    primary.startKea();
-    customers.add(primary);
-    primary.startFeeders();
+    primary().clock().setError(LARGE_CLOCK_ERROR);
+    primary().startKea();
+    customers.add(primary());
+    primary().startFeeders();
     judge.awaitDelivery();
-    primary.resync();
-    customers.add(primary);
+    primary().resync();
+    customers.add(primary());
     judge.awaitDelivery();
   }
 
   private void loseLeaseFile() throws IOException {
-    primary.powerOff();
-    primary.deleteLeaseFile();
+    primary().powerOff();
+    primary().deleteLeaseFile();
     oracle.recordLostLeaseFile();
-    primary.startKea();
-    customers.add(primary);
-    primary.resync();
+    primary().startKea();
+    customers.add(primary());
+    primary().resync();
   }
 
   // Some customers return before the resync whose sweep is held, and most after it.
@@ -249,11 +312,11 @@ final class BadDayRun {
     startKeaServers();
     List<Integer> returning = customers.changePrefixLength();
     for (int customer : returning.subList(0, EARLY_CUSTOMERS)) {
-      customers.connect(primary, customer);
+      customers.connect(primary(), customer);
     }
     hosts.forEach(BadDayKeaHost::resync);
     for (int customer : returning.subList(EARLY_CUSTOMERS, returning.size())) {
-      customers.connect(primary, customer);
+      customers.connect(primary(), customer);
     }
   }
 

@@ -28,6 +28,29 @@ final class BadDayTest {
   }
 
   @Test
+  void generate_withAny20ConsecutiveSeeds_hasSeveralSpareHostsImportsAndMixedLifetimes() {
+    for (long first = 0; first < 100; first++) {
+      List<BadDay> days = LongStream.range(first, first + 20).mapToObj(BadDay::generate).toList();
+
+      for (BadDayEvent event :
+          List.of(
+              BadDayEvent.FEEDER_OUTLIVES_KEA,
+              BadDayEvent.MOVE_AFTER_LONG_OVERLAP,
+              BadDayEvent.COPY_WAITS_DURING_REBOOT,
+              BadDayEvent.IMPORT)) {
+        assertThat(days)
+            .filteredOn(day -> day.events().contains(event))
+            .as("days with %s", event)
+            .hasSizeGreaterThanOrEqualTo(3);
+      }
+      assertThat(days)
+          .filteredOn(day -> day.has(BadDay.Feature.MIXED_LIFETIMES))
+          .filteredOn(day -> day.events().contains(BadDayEvent.LONG_FEEDER_OUTAGE))
+          .hasSizeGreaterThanOrEqualTo(3);
+    }
+  }
+
+  @Test
   void excuses_equalTheTableInTheGuarantees() throws IOException {
     Stream<String> documented =
         Files.readAllLines(Path.of("..", "docs", "guarantees.md")).stream()

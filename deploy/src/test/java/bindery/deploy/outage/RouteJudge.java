@@ -59,6 +59,13 @@ final class RouteJudge {
     proxy = new Haproxy(testbed);
   }
 
+  /** Makes HAProxy, if it runs, fall back to the Kea server on this host. */
+  void redirectProxy(BadDayKeaHost host) throws IOException {
+    if (proxy != null) {
+      proxy.restartWithKeaAt(host.address());
+    }
+  }
+
   /** Starts the router that runs all day. It polls HAProxy if that runs, and else the nodes. */
   void startRunningRouter() {
     List<String> servers =
@@ -84,6 +91,36 @@ final class RouteJudge {
               },
               List::isEmpty);
     }
+  }
+
+  /**
+   * Checks that a node's answers have the last grant of every live lease, without any excuse, and
+   * keep it for this real time.
+   *
+   * @param when names the situation in the failure message
+   */
+  void judgeAnswersStayComplete(String when, Duration duration) {
+    String node = cluster.runningNodes().get(0).leasequeryAddress();
+    BadDayRun.waitFor("complete answers " + when).until(() -> missingAt(node), List::isEmpty);
+    long end = System.nanoTime() + duration.toNanos();
+    // Unlike during(), this does not forgive a fault that ends by itself.
+    BadDayRun.waitFor("the end of the check " + when)
+        .pollInterval(Duration.ofSeconds(1))
+        .until(
+            () -> {
+              assertThat(missingAt(node)).as("faults of the answers %s", when).isEmpty();
+              return System.nanoTime() - end >= 0;
+            });
+  }
+
+  private List<String> missingAt(String node) {
+    Answers answers = ask(node);
+    oracle.recordAnswer(answers.leases());
+    List<String> faults = new ArrayList<>(answers.errors());
+    faults.addAll(
+        RouteExpectation.describe(
+            "missing or outdated", oracle.missingFrom(answers.leases()).stream()));
+    return faults;
   }
 
   /** Checks that routers get every required route. Routes of ended leases are allowed. */

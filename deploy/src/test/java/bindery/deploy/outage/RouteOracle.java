@@ -20,7 +20,6 @@ final class RouteOracle {
   // A lease this close to its end is not judged: while time skips, a clock report can be wrong by
   // one step.
   private static final long MARGIN_SECONDS = BadDayRun.STEP.toSeconds() + 10;
-  private static final long OUTDATED_SECONDS = BadDayKeaConfig.LIFETIME.toSeconds() / 4;
 
   private final BadDay day;
   private final SimulatedTime time;
@@ -48,16 +47,25 @@ final class RouteOracle {
     this.hosts = hosts;
   }
 
-  /** Records the grants that an answer contains. Call it only while the cluster is fed. */
+  /** Records the grants that an answer contains. Call it only while the cluster is up to date. */
   void recordAnswer(Map<String, ParsedClientData.Lifetimes> leases) {
     for (Grant grant : customers.grants()) {
-      ParsedClientData.Lifetimes lifetimes = leases.get(grant.prefix());
-      if (lifetimes != null && lifetimes.valid() - lifetimes.preferred() == grant.serial()) {
+      if (contains(leases, grant)) {
         acknowledged.put(grant.prefix(), grant);
         stored.put(grant.prefix(), grant);
       }
     }
     lastFedByNodeClock = cluster.clock().now();
+  }
+
+  /** Returns the live grants that an answer lacks, or for which it has an earlier grant. */
+  List<Grant> missingFrom(Map<String, ParsedClientData.Lifetimes> leases) {
+    return live().stream().filter(grant -> !contains(leases, grant)).toList();
+  }
+
+  private static boolean contains(Map<String, ParsedClientData.Lifetimes> leases, Grant grant) {
+    ParsedClientData.Lifetimes lifetimes = leases.get(grant.prefix());
+    return lifetimes != null && lifetimes.valid() - lifetimes.preferred() == grant.serial();
   }
 
   /** Records that a node that restarts alone must have all that is stored now. */
@@ -93,13 +101,17 @@ final class RouteOracle {
 
   /** Returns true if {@code /queryz?quorum} must fail. */
   boolean isOutdated() {
-    return !cluster.hasQuorum() || unfedSeconds() > OUTDATED_SECONDS + MARGIN_SECONDS;
+    return !cluster.hasQuorum() || unfedSeconds() > outdatedSeconds() + MARGIN_SECONDS;
   }
 
   /** Returns false if {@code /queryz?quorum} must pass. */
   boolean mayBeOutdated() {
     // When their clock steps back, the nodes cannot know how much time has passed.
-    return isOutdated() || Math.abs(unfedSeconds()) > OUTDATED_SECONDS - MARGIN_SECONDS;
+    return isOutdated() || Math.abs(unfedSeconds()) > outdatedSeconds() - MARGIN_SECONDS;
+  }
+
+  private long outdatedSeconds() {
+    return day.shortestLifetime().toSeconds() / 4;
   }
 
   /** Returns true if HAProxy must send queries to Kea. */

@@ -31,6 +31,7 @@ public final class Haproxy {
 
   private final List<Node> nodes;
   private final int port;
+  private final Path config;
   private final RestartableProcess process;
 
   /**
@@ -58,6 +59,7 @@ public final class Haproxy {
   private Haproxy(Testbed testbed, List<Node> nodes, Path config, int port, List<String> wrapper) {
     this.nodes = nodes;
     this.port = port;
+    this.config = config;
     List<String> command = new ArrayList<>(wrapper);
     command.addAll(List.of("haproxy", "-db", "-f", config.toString()));
     process = testbed.startProcess("haproxy-" + port, command);
@@ -120,6 +122,16 @@ public final class Haproxy {
 
   public RestartableProcess process() {
     return process;
+  }
+
+  /** Restarts HAProxy with the fallback to the Kea server at another IPv6 address. */
+  public void restartWithKeaAt(String address) throws IOException {
+    // After the restart, the log must not show a node as down that has recovered.
+    awaitHealthChecks();
+    process.kill();
+    Files.writeString(
+        config, Files.readString(config).replaceAll("kea \\[[0-9a-f:]+]", "kea [" + address + "]"));
+    process.start();
   }
 
   /** Returns true if HAProxy uses a server, such as {@code leasequery/n1}. All start as up. */
