@@ -74,7 +74,7 @@
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.1</prometheus.version>
     <protobuf.version>3.25.9</protobuf.version>
-    <!-- The callers of RatisInternals use private members of Ratis. Check them before you change this version. -->
+    <!-- RatisInternals lists the private members of Ratis that we use. Check their users before you change this version. -->
     <ratis.version>3.3.0</ratis.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.19</slf4j.version>

@@ -5,8 +5,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 
+import bindery.base.BackgroundRunner;
 import bindery.feeder.FeedInput;
 import bindery.feeder.tail.LeaseJournal;
+import bindery.raft.ratis.RatisInternals;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.AnswerClocks;
@@ -32,6 +34,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Timer;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -398,6 +403,46 @@ final class ArchitectureTest {
               JavaCall.Predicates.target(
                   HasOwner.Predicates.With.owner(
                       HasName.Predicates.name("bindery.store.row.LeaseRecord"))));
+
+  @ArchTest
+  static final ArchRule ONLY_THE_RUNNER_HAS_A_SCHEDULER =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(BackgroundRunner.class)
+          .and()
+          .haveNameNotMatching(".*\\.(FeedStream|LeaseFileTailer|HaFeed)")
+          .should()
+          .dependOnClassesThat()
+          .belongToAnyOf(
+              ScheduledExecutorService.class, ScheduledThreadPoolExecutor.class, Timer.class)
+          .orShould()
+          .callMethodWhere(callsMethodNamed("new(SingleThread)?Scheduled(Executor|ThreadPool)"))
+          .because("a plain scheduler silently ends a task that throws; use BackgroundRunner");
+
+  /** The deadline check of a connection must run on that connection's event loop. */
+  @ArchTest
+  static final ArchRule EVENT_LOOPS_REPEAT_ONLY_DEADLINE_CHECKS =
+      noClasses()
+          .that()
+          .doNotHaveFullyQualifiedName("bindery.leasequery.tcp.ConnectionHandler")
+          .and()
+          .haveNameNotMatching(".*\\.FeedStream")
+          .should()
+          .callMethodWhere(callsMethodNamed("schedule(AtFixedRate|WithFixedDelay)"))
+          .because("BackgroundRunner repeats a task even after it has thrown");
+
+  @ArchTest
+  static final ArchRule PRIVATE_MEMBERS_ARE_LISTED_IN_RATIS_INTERNALS =
+      noClasses()
+          .that()
+          .doNotBelongToAnyOf(RatisInternals.class)
+          .should()
+          .callMethodWhere(callsMethodNamed("(set|trySet)Accessible|privateLookupIn"))
+          .because("a node checks that list at startup");
+
+  private static DescribedPredicate<JavaCall<?>> callsMethodNamed(String pattern) {
+    return JavaCall.Predicates.target(HasName.Predicates.nameMatching(pattern));
+  }
 
   @ArchTest
   static final ArchRule NO_CYCLES = slices().matching("bindery.(*)..").should().beFreeOfCycles();
