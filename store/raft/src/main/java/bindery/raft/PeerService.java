@@ -116,8 +116,12 @@ final class PeerService implements GrpcServices.Customizer {
     // Ratis never pings, and a connection between two followers is idle until the next election. A
     // firewall would forget it. The pings also close connections that a member has abandoned.
     server.keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS);
-    // The interceptor added last runs first: the identity check, then admission.
-    server.addService(definition()).intercept(new VoteGate(reverts)).intercept(admission);
+    // The interceptor added last runs first: the identity check, admission, then the gates.
+    server
+        .addService(definition())
+        .intercept(new VoteGate(reverts))
+        .intercept(admission.gate())
+        .intercept(admission);
     return security.secure(server);
   }
 
@@ -167,9 +171,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -240,7 +246,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();

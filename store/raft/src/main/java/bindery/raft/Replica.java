@@ -288,6 +288,21 @@ public final class Replica implements AutoCloseable {
         .anyMatch(member -> member.name().equals(node));
   }
 
+  /** Returns the members that this node ignores because they run with another data directory. */
+  public List<String> refusedMembers() {
+    return parts.admission.gate().refusedMembers();
+  }
+
+  /** Returns the other voters with which heartbeats have recently succeeded in both directions. */
+  public List<String> connectedVoters() {
+    return parts.connectivity.connectedVoters();
+  }
+
+  /** Returns this node's options, whose members may differ from the Raft configuration. */
+  public ReplicaOptions.MemberIdentity identity() {
+    return parts.options.identity();
+  }
+
   public ApplyLag applyLag() {
     return parts.applyLag.lag();
   }

@@ -14,6 +14,7 @@ import bindery.raft.member.MemberChangeExecutor;
 import bindery.raft.member.MemberChangeRouter;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
@@ -59,6 +60,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -188,9 +190,10 @@ public final class ReplicaAssembly {
     disk.start();
 
     // The connections to the other members, which must admit a new data directory.
-    peers = closer.add(new Peers(node, identity.members(), options.tls()));
     knownMembers = KnownMembers.open(directory.path());
-    admission = new MemberAdmission(directory, knownMembers, peers::isMember);
+    DirectoryGate gate = new DirectoryGate(directory.marker(), knownMembers);
+    peers = closer.add(new Peers(node, identity.members(), options.tls(), Optional.of(gate)));
+    admission = new MemberAdmission(directory, knownMembers, gate, peers::isMember);
     connectivity = new PeerConnectivity(peers::otherVoters, System::nanoTime);
     reverts = new RevertDetector(node, new StartsFile(directory.path()));
     storeHealth = new StoreHealth(new StoreRepair(directory), fatal);
@@ -250,7 +253,8 @@ public final class ReplicaAssembly {
         new PeerService(
             admission, reverts, checkpoints, progress, clocks, security, identity.isJoining());
     lastQueries = service.lastQueries();
-    ratis = RatisServer.create(options, directory, stateMachine, service, security, appenders);
+    ratis =
+        RatisServer.create(options, directory, stateMachine, service, security, gate, appenders);
     closer.add(files.metadataRepair()::run);
     closer.add(ratis::close);
     closer.add(files.metadataRepair()::run); // also before the close, which can hang

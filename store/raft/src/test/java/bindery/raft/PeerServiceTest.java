@@ -7,6 +7,7 @@ import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.Progress;
+import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerClient;
@@ -51,8 +52,9 @@ final class PeerServiceTest {
   @BeforeEach
   void open(@TempDir Path path) throws IOException {
     directory = DataDirectory.open(path, "test", "n1");
-    MemberAdmission admission =
-        new MemberAdmission(directory, KnownMembers.open(path), name -> true);
+    KnownMembers known = KnownMembers.open(path);
+    DirectoryGate gate = new DirectoryGate(directory.marker(), known);
+    MemberAdmission admission = new MemberAdmission(directory, known, gate, name -> true);
     admission.admitIfSoleVoter(1);
     PeerService service =
         new PeerService(

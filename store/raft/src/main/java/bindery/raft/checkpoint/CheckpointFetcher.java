@@ -293,6 +293,10 @@ public final class CheckpointFetcher implements AutoCloseable {
       Path target, String source, PeerClient client, long minIndex, long reservedBytes)
       throws IOException {
     long startNanos = System.nanoTime();
+    // A node that fetches during startup has not exchanged heartbeats yet.
+    if (admission.gate().needsHeartbeat(source)) {
+      var unused = admission.verify(client.identify(admission.identity()));
+    }
     Checkpoint checkpoint =
         client.openCheckpoint(
             OpenCheckpoint.newBuilder()

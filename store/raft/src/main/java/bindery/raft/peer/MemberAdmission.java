@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>A voter that forgets its votes and acknowledgments can lose a committed entry, and Ratis
  * treats an empty directory as a first start. So each data directory has a random id, sent with
  * every peer heartbeat. Each member durably records the first id that it sees for a name, and
- * rejects any other.
+ * rejects any other. {@link DirectoryGate} applies that record to all other calls.
  *
  * <p>A node with a new directory answers only heartbeats until a majority, itself included, has
  * accepted it. A majority suffices so that a first start works with a member down; that member can
@@ -61,20 +61,30 @@ public final class MemberAdmission implements ServerInterceptor {
 
   private final DataDirectory directory;
   private final KnownMembers knownMembers;
+  private final DirectoryGate gate;
   private final Predicate<String> isMember;
 
-  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<String> acceptedBy = new HashSet<>();
 
   private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
   private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();
   private volatile boolean admitted;
 
   public MemberAdmission(
-      DataDirectory directory, KnownMembers knownMembers, Predicate<String> isMember) {
+      DataDirectory directory,
+      KnownMembers knownMembers,
+      DirectoryGate gate,
+      Predicate<String> isMember) {
     this.directory = directory;
     this.knownMembers = knownMembers;
     this.isMember = isMember;
+    this.gate = gate;
     admitted = directory.marker().state() != DirectoryMarker.State.NEW;
+  }
+
+  public DirectoryGate gate() {
+    return gate;
   }
 
   public Identity identity() {
@@ -91,6 +101,13 @@ public final class MemberAdmission implements ServerInterceptor {
     if (!other.getCluster().equals(directory.marker().cluster())) {
       return Verdict.OTHER_CLUSTER;
     }
+    Verdict verdict = verifyMember(other);
+    // Also for a node that is missing from this node's outdated list of members. It may lead.
+    gate.onHeartbeat(other);
+    return verdict;
+  }
+
+  private Verdict verifyMember(Identity other) throws IOException {
     String name = other.getNode();
     if (!isMember.test(name) && !joiningNames.contains(name)) {
       return Verdict.NOT_A_MEMBER;
@@ -102,8 +119,10 @@ public final class MemberAdmission implements ServerInterceptor {
     if (!directoryId.equals(rejectedIds.put(name, directoryId))) {
       LOG.error(
           "event=member-folder-unknown refused member {}: its data directory is not the one"
-              + " recorded for that name (it may have been emptied or swapped), so it cannot take"
-              + " part in the cluster; replace that member (bindery member replace)",
+              + " recorded for that name, so this node ignores it and any cluster that it has"
+              + " founded; stop that member, mount its disk or correct its option data, and start it"
+              + " again; if its data is lost, replace it (bindery member replace), or run bindery"
+              + " recover on this node if a majority has lost its data",
           name);
     }
     return Verdict.OTHER_FOLDER;
@@ -188,10 +207,10 @@ public final class MemberAdmission implements ServerInterceptor {
           String.format(
               "member %s has recorded a different data directory for %s; this one is new or was"
                   + " replaced. A voter that lost its disk must not vote again under its old name."
-                  + " Recover the original data directory of %s from its own disk, never from a"
-                  + " backup, which lacks its latest votes, or replace the member with one that"
-                  + " has a new name (bindery member replace). The other members keep running"
-                  + " meanwhile",
+                  + " Check that the disk with the original data directory of %s is mounted. Never"
+                  + " use a backup, which lacks its latest votes. If the disk is lost, replace the"
+                  + " member with one that has a new name (bindery member replace). The other"
+                  + " members keep running meanwhile",
               member, own.node(), own.node());
       case OTHER_CLUSTER ->
           String.format(

@@ -5,6 +5,7 @@ import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.Identity;
 import bindery.peer.v1.InviteReply;
 import bindery.peer.v1.InviteRequest;
 import bindery.peer.v1.LastQueriesReply;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.thirdparty.com.google.common.util.concurrent.ListenableFuture;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.Context;
@@ -50,6 +52,7 @@ public final class PeerClient implements AutoCloseable {
   // Per address: a host may have several, and the first ones may drop packets.
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration HEARTBEAT_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration IDENTIFY_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
@@ -68,16 +71,21 @@ public final class PeerClient implements AutoCloseable {
   private volatile int lastProposalReplyRound;
   private volatile Context.CancellableContext proposalScope = Context.ROOT.withCancellation();
 
-  public PeerClient(String address, PeerSecurity security) {
-    this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT);
+  public PeerClient(String address, PeerSecurity security, ClientInterceptor... interceptors) {
+    this(address, security, HEARTBEAT_INTERVAL, CONNECT_TIMEOUT, interceptors);
   }
 
   PeerClient(
-      String address, PeerSecurity security, Duration heartbeatInterval, Duration connectTimeout) {
+      String address,
+      PeerSecurity security,
+      Duration heartbeatInterval,
+      Duration connectTimeout,
+      ClientInterceptor... interceptors) {
     this.heartbeatInterval = heartbeatInterval;
     channel =
         security
             .secure(NettyChannelBuilder.forTarget(address))
+            .intercept(interceptors)
             .disableRetry()
             // An automatic window would send a ping after most replies.
             .flowControlWindow(WINDOW_BYTES)
@@ -157,6 +165,19 @@ public final class PeerClient implements AutoCloseable {
   public CompletableFuture<ReadIndexReply> readIndex(ReadIndexRequest request, Duration timeout) {
     return unary(
         PeerMethods.READ_INDEX, request, withDeadline(timeout).withExecutor(Runnable::run));
+  }
+
+  /**
+   * Returns the identity of the node that answers at this address. Blocks for at most 30 s.
+   *
+   * @throws org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException on failure
+   */
+  public Identity identify(Identity caller) {
+    channel.resetConnectBackoff();
+    HelloRequest request = HelloRequest.newBuilder().setIdentity(caller).build();
+    return ClientCalls.blockingUnaryCall(
+            channel, PeerMethods.HELLO, withDeadline(IDENTIFY_TIMEOUT), request)
+        .getIdentity();
   }
 
   /**

@@ -10,13 +10,6 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
-import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
-import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -42,38 +35,24 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
     try {
       name = tls.nodeName(certificate(call));
     } catch (CertificateException | SSLPeerUnverifiedException e) {
-      refuse(call, Status.UNAUTHENTICATED, String.valueOf(e.getMessage()));
+      call.close(
+          refusal(call, Status.UNAUTHENTICATED, String.valueOf(e.getMessage())), new Metadata());
       return new ServerCall.Listener<>() {};
     }
-    return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
-      private boolean isRefused; // gRPC serializes a call's callbacks
+    return new RequestFilter<>(
+        call,
+        next.startCall(call, headers),
+        request ->
+            senderOf(request)
+                .filter(claimed -> !claimed.equals(name))
+                .map(claimed -> refusal(call, Status.PERMISSION_DENIED, mismatch(name, claimed))));
+  }
 
-      @Override
-      public void onMessage(Q message) {
-        Optional<String> claimed = senderOf(message);
-        if (!isRefused && claimed.isPresent() && !claimed.get().equals(name)) {
-          isRefused = true;
-          refuse(
-              call,
-              Status.PERMISSION_DENIED,
-              String.format(
-                  "a node with the certificate of %s identifies itself as %s (expected the same"
-                      + " name; check node and tls.cert in its configuration)",
-                  name, claimed.get()));
-          super.onCancel();
-        }
-        if (!isRefused) {
-          super.onMessage(message);
-        }
-      }
-
-      @Override
-      public void onHalfClose() {
-        if (!isRefused) {
-          super.onHalfClose();
-        }
-      }
-    };
+  private static String mismatch(String certified, String claimed) {
+    return String.format(
+        "a node with the certificate of %s identifies itself as %s (expected the same name; check"
+            + " node and tls.cert in its configuration)",
+        certified, claimed);
   }
 
   private static X509Certificate certificate(ServerCall<?, ?> call)
@@ -86,12 +65,12 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
     return certificate;
   }
 
-  private void refuse(ServerCall<?, ?> call, Status status, String reason) {
+  private Status refusal(ServerCall<?, ?> call, Status status, String reason) {
     tls.logRefusal(
         String.valueOf(call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR))
             .replaceFirst("^/", ""),
         reason);
-    call.close(status.withDescription(reason), new Metadata());
+    return status.withDescription(reason);
   }
 
   private static Optional<String> senderOf(Object message) {
@@ -103,21 +82,7 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
       return Optional.of(change.getIdentity().getNode());
     } else if (message instanceof InviteRequest invitation) {
       return Optional.of(invitation.getIdentity().getNode());
-    } else if (message instanceof AppendEntriesRequestProto entries) {
-      return senderOfRpc(entries.getServerRequest());
-    } else if (message instanceof RequestVoteRequestProto vote) {
-      return senderOfRpc(vote.getServerRequest());
-    } else if (message instanceof StartLeaderElectionRequestProto election) {
-      return senderOfRpc(election.getServerRequest());
-    } else if (message instanceof InstallSnapshotRequestProto snapshot) {
-      return senderOfRpc(snapshot.getServerRequest());
-    } else if (message instanceof ReadIndexRequestProto read) {
-      return senderOfRpc(read.getServerRequest());
     }
-    return Optional.empty();
-  }
-
-  private static Optional<String> senderOfRpc(RaftRpcRequestProto request) {
-    return Optional.of(request.getRequestorId().toStringUtf8());
+    return RequestFilter.raftHeaderOf(message).map(raft -> raft.getRequestorId().toStringUtf8());
   }
 }

@@ -19,17 +19,29 @@ import java.util.stream.Collectors;
 public final class Peers implements AutoCloseable {
   private final String self;
   private final PeerSecurity security;
+  private final Optional<DirectoryGate> gate;
 
-  @GuardedBy("this") private final Map<String, Peer> peers = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<String, Peer> peers = new HashMap<>();
 
-  @GuardedBy("this") private List<Member> members;
+  @GuardedBy("this")
+  private List<Member> members;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   private record Peer(String address, PeerClient client) {}
 
+  /** Creates clients that accept any reply. */
   public Peers(String self, List<Member> members, Optional<PeerTls> tls) {
+    this(self, members, tls, Optional.empty());
+  }
+
+  /** Creates clients whose calls pass through the gate, if there is one. */
+  public Peers(
+      String self, List<Member> members, Optional<PeerTls> tls, Optional<DirectoryGate> gate) {
     this.self = self;
+    this.gate = gate;
     security = new PeerSecurity(tls, this::namesAt);
     this.members = List.copyOf(members);
     update(members);
@@ -56,14 +68,18 @@ public final class Peers implements AutoCloseable {
           if (existing != null) {
             obsolete.add(existing.client());
           }
-          peers.put(
-              member.name(),
-              new Peer(member.address(), new PeerClient(member.address(), security)));
+          peers.put(member.name(), new Peer(member.address(), newClient(member)));
         }
       }
       before.values().forEach(peer -> obsolete.add(peer.client()));
     }
     obsolete.forEach(PeerClient::close);
+  }
+
+  private PeerClient newClient(Member member) {
+    return gate.map(
+            each -> new PeerClient(member.address(), security, each.forCallsTo(member.name())))
+        .orElseGet(() -> new PeerClient(member.address(), security));
   }
 
   public String self() {

@@ -35,6 +35,10 @@ public enum RatisInternals {
   CLIENT_EVENT_LOOP("grpc.server.GrpcServicesImpl", "clientWorkers"),
   MAIN_CHANNEL("grpc.server.GrpcServerProtocolClient", "channel"),
   HEARTBEAT_CHANNEL("grpc.server.GrpcServerProtocolClient", "hbChannel"),
+  CLIENT_FACTORY("util.PeerProxyMap", "createProxy"),
+  BLOCKING_STUB("grpc.server.GrpcServerProtocolClient", "blockingStub"),
+  MAIN_STUB("grpc.server.GrpcServerProtocolClient", "asyncStub"),
+  HEARTBEAT_STUB("grpc.server.GrpcServerProtocolClient", "hbAsyncStub"),
   APPENDER_STREAMS("grpc.server.GrpcLogAppender", "appendLogRequestObserver"),
   ENTRY_STREAM("grpc.server.GrpcLogAppender$StreamObservers", "appendLog");
 
@@ -85,6 +89,15 @@ public enum RatisInternals {
   @Nullable Object readNullable(Object owner) {
     try {
       return ((Field) member()).get(owner);
+    } catch (ReflectiveOperationException e) {
+      throw unusable(e);
+    }
+  }
+
+  /** Sets a field, even a final one. No other thread may use its owner yet. */
+  void write(Object owner, Object value) {
+    try {
+      ((Field) member()).set(owner, value);
     } catch (ReflectiveOperationException e) {
       throw unusable(e);
     }

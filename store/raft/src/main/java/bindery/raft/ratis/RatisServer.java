@@ -5,6 +5,7 @@ import bindery.model.HostPort;
 import bindery.model.Member;
 import bindery.raft.model.Leadership;
 import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.storage.DataDirectory;
 import bindery.store.model.AppliedIndex;
@@ -83,6 +84,7 @@ public final class RatisServer implements Leadership {
       StateMachine stateMachine,
       GrpcServices.Customizer portCustomizer,
       PeerSecurity security,
+      DirectoryGate gate,
       FollowerAppenders appenders)
       throws IOException {
     ReplicaOptions.MemberIdentity identity = options.identity();
@@ -115,6 +117,7 @@ public final class RatisServer implements Leadership {
             .setParameters(parameters)
             .setOption(RaftStorage.StartupOption.RECOVER)
             .build();
+    RatisCallInterceptors.install(server, gate::forCallsTo);
     return new RatisServer(server, group, directory.log(), appenders);
   }
 

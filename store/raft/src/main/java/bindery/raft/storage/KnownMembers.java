@@ -6,8 +6,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /**
@@ -18,7 +19,8 @@ import java.util.function.Consumer;
 public final class KnownMembers {
   private final Path file;
 
-  @GuardedBy("this") private final Map<String, Bytes> directoryIds;
+  // Changed only under the lock. Readers take none, so that a stalled disk does not block them.
+  private final Map<String, Bytes> directoryIds;
 
   private KnownMembers(Path file, Map<String, Bytes> directoryIds) {
     this.file = file;
@@ -27,7 +29,7 @@ public final class KnownMembers {
 
   public static KnownMembers open(Path dataDirectory) throws IOException {
     Path file = dataDirectory.resolve("known");
-    Map<String, Bytes> directoryIds = new TreeMap<>();
+    Map<String, Bytes> directoryIds = new ConcurrentSkipListMap<>();
     try {
       for (String line : ChecksummedTextFile.read(file).lines().toList()) {
         int space = line.lastIndexOf(' ');
@@ -68,6 +70,11 @@ public final class KnownMembers {
     return true;
   }
 
+  /** Returns the member's recorded id, if any. Never blocks. */
+  public Optional<Bytes> directoryId(String name) {
+    return Optional.ofNullable(directoryIds.get(name));
+  }
+
   public synchronized void retain(Set<String> names) throws IOException {
     if (directoryIds.keySet().retainAll(names)) {
       write();
@@ -79,11 +86,13 @@ public final class KnownMembers {
     ChecksummedTextFile.repair(file, lines(), onRewritten);
   }
 
-  @GuardedBy("this") private void write() throws IOException {
+  @GuardedBy("this")
+  private void write() throws IOException {
     ChecksummedTextFile.write(file, lines());
   }
 
-  @GuardedBy("this") private String lines() {
+  @GuardedBy("this")
+  private String lines() {
     StringBuilder text = new StringBuilder();
     directoryIds.forEach(
         (name, directoryId) ->

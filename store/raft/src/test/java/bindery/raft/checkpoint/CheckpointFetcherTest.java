@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.base.DurableFiles;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
+import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.Peers;
 import bindery.raft.storage.CheckpointProvider;
@@ -241,8 +242,9 @@ public class CheckpointFetcherTest {
   private static CheckpointFetcher newFetcher(DataDirectory data, Peers peers, LongSupplier nanos)
       throws IOException {
     KnownMembers knownMembers = KnownMembers.open(data.path());
+    DirectoryGate gate = new DirectoryGate(data.marker(), knownMembers);
     return new CheckpointFetcher(
-        data, peers, new MemberAdmission(data, knownMembers, peers::isMember), nanos);
+        data, peers, new MemberAdmission(data, knownMembers, gate, peers::isMember), nanos);
   }
 
   // The log's entries up to that index were then never committed.

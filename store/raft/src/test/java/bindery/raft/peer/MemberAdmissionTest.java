@@ -54,8 +54,12 @@ class MemberAdmissionTest {
   }
 
   private static MemberAdmission admission(DataDirectory directory) throws Exception {
+    KnownMembers known = KnownMembers.open(directory.path());
     return new MemberAdmission(
-        directory, KnownMembers.open(directory.path()), Set.of("n1", "n2", "n3")::contains);
+        directory,
+        known,
+        new DirectoryGate(directory.marker(), known),
+        Set.of("n1", "n2", "n3")::contains);
   }
 
   private static Identity identity(String cluster, String node, int directoryId) {

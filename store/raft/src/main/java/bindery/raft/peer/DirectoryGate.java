@@ -1,0 +1,158 @@
+package bindery.raft.peer;
+
+import bindery.model.Bytes;
+import bindery.peer.v1.Identity;
+import bindery.raft.storage.DirectoryMarker;
+import bindery.raft.storage.KnownMembers;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.Channel;
+import org.apache.ratis.thirdparty.io.grpc.ClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses the requests and replies of a member that runs with another data directory than the
+ * recorded one.
+ *
+ * <p>A majority of the members can start with empty directories, as when their disks are not
+ * mounted. They admit each other and found a new cluster, which Ratis cannot tell from the real
+ * one. So each call and each reply on the Raft port has a header with the id of its sender's
+ * directory. Replies matter too: Ratis takes a later term from them, and they carry checkpoints.
+ *
+ * <p>Version 0.6.0 and older send no such header. The id in their latest heartbeat is used instead,
+ * and they are refused until the first one. A member without a recorded id is never refused,
+ * because it may have joined while this node was down. Thread-safe, and never blocks.
+ */
+public final class DirectoryGate implements ServerInterceptor {
+  private static final Metadata.Key<byte[]> NODE =
+      Metadata.Key.of("bindery-node-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<byte[]> DIRECTORY_ID =
+      Metadata.Key.of("bindery-directory-bin", Metadata.BINARY_BYTE_MARSHALLER);
+
+  private final String node;
+  private final byte[] encodedNode;
+  private final byte[] directoryId;
+  private final KnownMembers knownMembers;
+  private final Map<String, Bytes> heartbeatIds = new ConcurrentHashMap<>();
+
+  public DirectoryGate(DirectoryMarker own, KnownMembers knownMembers) {
+    node = own.node();
+    encodedNode = node.getBytes(StandardCharsets.UTF_8);
+    directoryId = own.directoryId().toArray();
+    this.knownMembers = knownMembers;
+  }
+
+  /** Notes the directory in a heartbeat, or in the reply to one, from a node of this cluster. */
+  void onHeartbeat(Identity sender) {
+    if (knownMembers.directoryId(sender.getNode()).isPresent()) {
+      heartbeatIds.put(sender.getNode(), Bytes.of(sender.getFolder().toByteArray()));
+    }
+  }
+
+  /**
+   * Returns whether a member that runs an older version would be refused for lack of a heartbeat.
+   */
+  public boolean needsHeartbeat(String member) {
+    return knownMembers.directoryId(member).isPresent() && !heartbeatIds.containsKey(member);
+  }
+
+  /** Returns the members whose latest heartbeat came from another directory, sorted by name. */
+  public List<String> refusedMembers() {
+    return heartbeatIds.keySet().stream()
+        .filter(member -> refusalOf(member, null).isPresent())
+        .sorted()
+        .toList();
+  }
+
+  private Optional<Status> refusalOf(String member, byte @Nullable [] idInHeader) {
+    Optional<Bytes> recorded = knownMembers.directoryId(member);
+    Bytes id = idInHeader == null ? heartbeatIds.get(member) : Bytes.of(idInHeader);
+    if (recorded.isEmpty() || recorded.equals(Optional.ofNullable(id))) {
+      return Optional.empty();
+    }
+    return refusal(
+        id == null
+            ? "member %s has not yet compared the data directory of %s".formatted(node, member)
+            : "member %s has recorded a different data directory for %s".formatted(node, member));
+  }
+
+  private static Optional<Status> refusal(String reason) {
+    return Optional.of(Status.UNAVAILABLE.withDescription(reason));
+  }
+
+  private Metadata ownHeaders() {
+    Metadata headers = new Metadata();
+    headers.put(NODE, encodedNode);
+    headers.put(DIRECTORY_ID, directoryId);
+    return headers;
+  }
+
+  // A heartbeat must always pass, because its reply tells a node that it is refused.
+  private static boolean isHeartbeat(MethodDescriptor<?, ?> method) {
+    return method.getFullMethodName().equals(PeerMethods.HELLO.getFullMethodName());
+  }
+
+  /** Returns the interceptor for this node's calls to a member. */
+  public ClientInterceptor forCallsTo(String member) {
+    return new ClientInterceptor() {
+      @Override
+      public <Q, R> ClientCall<Q, R> interceptCall(
+          MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        ClientCall<Q, R> call = next.newCall(method, options);
+        return isHeartbeat(method)
+            ? call
+            : new ReplyFilter<>(
+                call, ownHeaders(), reply -> refusalOf(member, reply.get(DIRECTORY_ID)));
+      }
+    };
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    if (isHeartbeat(call.getMethodDescriptor())) {
+      return next.startCall(call, headers);
+    }
+    ServerCall<Q, R> withOwnHeaders =
+        new SimpleForwardingServerCall<>(call) {
+          @Override
+          public void sendHeaders(Metadata replyHeaders) {
+            replyHeaders.merge(ownHeaders());
+            super.sendHeaders(replyHeaders);
+          }
+        };
+    byte[] name = headers.get(NODE);
+    Optional<String> sender =
+        Optional.ofNullable(name).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    byte[] id = headers.get(DIRECTORY_ID);
+    return new RequestFilter<>(
+        call,
+        next.startCall(withOwnHeaders, headers),
+        request ->
+            RequestFilter.raftHeaderOf(request)
+                .map(raft -> refusalOfRaftRequest(raft, id))
+                .orElseGet(() -> sender.flatMap(member -> refusalOf(member, id))));
+  }
+
+  // Ratis ignores the recipient's name. A restored node at an old member's address would follow the
+  // old cluster's leader, for which it has no recorded id.
+  private Optional<Status> refusalOfRaftRequest(RaftRpcRequestProto request, byte @Nullable [] id) {
+    String recipient = request.getReplyId().toStringUtf8();
+    return recipient.equals(node)
+        ? refusalOf(request.getRequestorId().toStringUtf8(), id)
+        : refusal("the Raft request reached node %s (expected %s)".formatted(node, recipient));
+  }
+}
