@@ -58,20 +58,7 @@ final class CheckFeederHandler implements AutoCloseable {
       response.onError(status.asRuntimeException());
       return;
     }
-    if (request.getWaiting()) {
-      FeederConnection waiter =
-          FeederConnection.newBuilder()
-              .setSource(request.getSource())
-              .setFeeder(request.getFeeder())
-              .setInstance(request.getInstance())
-              .setAddress(client.address())
-              .setCertificateEndSeconds(client.certificateEndSeconds())
-              .setLongRunning(true)
-              .setWaiting(true)
-              .setNeedsReload(request.getNeedsReload())
-              .build();
-      sessions.local().addWaiter(waiter);
-    }
+
     var unused =
         check(request)
             .whenComplete(
@@ -79,10 +66,27 @@ final class CheckFeederHandler implements AutoCloseable {
                   if (error != null) {
                     response.onError(GrpcErrors.of(error).asRuntimeException());
                   } else {
+                    if (request.getWaiting() && result.getEpoch() != 0) {
+                      sessions.local().addWaiter(describeWaiter(request, client));
+                    }
                     response.onNext(result);
                     response.onCompleted();
                   }
                 });
+  }
+
+  private static FeederConnection describeWaiter(
+      CheckFeederRequest request, ClientConnection client) {
+    return FeederConnection.newBuilder()
+        .setSource(request.getSource())
+        .setFeeder(request.getFeeder())
+        .setInstance(request.getInstance())
+        .setAddress(client.address())
+        .setCertificateEndSeconds(client.certificateEndSeconds())
+        .setLongRunning(true)
+        .setWaiting(true)
+        .setNeedsReload(request.getNeedsReload())
+        .build();
   }
 
   private static Status validate(CheckFeederRequest request, ApiCaller caller) {
@@ -106,10 +110,12 @@ final class CheckFeederHandler implements AutoCloseable {
 
   /** Returns OK if a feeder with an instance may replace the previous session of its name. */
   static Status admit(Open open, CheckFeederResponse previous) {
+    boolean replacesIt =
+        open.hasReplacesInstance() && open.getReplacesInstance() == previous.getInstance();
     boolean isInTheWay =
         open.getReconnect()
             ? previous.getState() != SessionState.SESSION_STATE_UNSPECIFIED
-            : previous.getState() == SessionState.ACTIVE;
+            : previous.getState() == SessionState.ACTIVE && !replacesIt;
     return isInTheWay && previous.getInstance() != open.getInstance()
         ? Status.ALREADY_EXISTS.withDescription(
             "another program at %s has opened a session as feeder %s of source %s"
@@ -134,8 +140,7 @@ final class CheckFeederHandler implements AutoCloseable {
           addSession(source, feeder, response);
         } else if (view.rules().provesHistory() && isEndedImport(source, feeder)) {
           // Older levels do not store which feeders are live, and two would trigger each other.
-          response.setImportGeneration(
-              Math.max(response.getImportGeneration(), feeder.getSyncGeneration()));
+          addImportIfLatest(source, feeder, response);
         }
       }
       if (request.hasLinksRevision() && request.getLinksRevision() != view.linksChanged()) {
@@ -160,7 +165,33 @@ final class CheckFeederHandler implements AutoCloseable {
         .setAddress(session.connection().getAddress())
         .setInstance(session.connection().getInstance())
         .setLongRunning(session.connection().getLongRunning())
-        .setSilentMillis(session.silentMillis());
+        .setTookOver(session.connection().getTookOver())
+        .setSilentMillis(session.silentMillis())
+        .setConfirmedUntil(feeder.getCoverage().getAccountedUntil())
+        .setExpectsHeartbeats(
+            source.getFollows()
+                && source.getFeedersList().stream()
+                    .noneMatch(other -> other.hasCoverage() && other.getId() != feeder.getId()));
+    FeederConnection connection = session.connection();
+    if (connection.hasGrantCount()) {
+      response
+          .getGrantsBuilder()
+          .setCount(connection.getGrantCount())
+          .setNewestCltt(connection.getNewestCltt())
+          .setObservedSince(connection.getGrantsObservedSince());
+    }
+  }
+
+  private void addImportIfLatest(
+      Source source, Feeder feeder, CheckFeederResponse.Builder response) {
+    if (feeder.getSyncGeneration() <= response.getImportGeneration()) {
+      return;
+    }
+    response.setImportGeneration(feeder.getSyncGeneration()).clearImportNewestCltt();
+    SessionLocator.Located session = sessions.locate(source.getName(), feeder);
+    if (session.state() == SessionState.CLOSED && session.connection().hasGrantCount()) {
+      response.setImportNewestCltt(session.connection().getNewestCltt());
+    }
   }
 
   // An aborted import removes nothing, but may have added leases that the server no longer has.

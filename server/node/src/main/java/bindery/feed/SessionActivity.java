@@ -8,6 +8,7 @@ import bindery.v1.Open;
 import bindery.v1.SyncProgress;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -39,38 +40,56 @@ final class SessionActivity {
   private final Open open;
   private final long session;
 
-  @GuardedBy("this") private OptionalLong endNanos = OptionalLong.empty();
+  @GuardedBy("this")
+  private final GrantCounter grants = new GrantCounter(Instant.now().getEpochSecond());
 
-  @GuardedBy("this") private boolean hasSentHeartbeat;
+  @GuardedBy("this")
+  private OptionalLong endNanos = OptionalLong.empty();
+
+  @GuardedBy("this")
+  private boolean hasSentHeartbeat;
 
   // Empty while the node reads nothing, because flow control then also holds back the pings.
-  @GuardedBy("this") private OptionalLong awaitingSinceNanos = OptionalLong.empty();
+  @GuardedBy("this")
+  private OptionalLong awaitingSinceNanos = OptionalLong.empty();
 
-  @GuardedBy("this") private boolean isSyncOpen;
+  @GuardedBy("this")
+  private boolean isSyncOpen;
 
-  @GuardedBy("this") private boolean isSyncResumed;
+  @GuardedBy("this")
+  private boolean isSyncResumed;
 
-  @GuardedBy("this") private long syncStartNanos;
+  @GuardedBy("this")
+  private long syncStartNanos;
 
-  @GuardedBy("this") private long receivedLeases;
+  @GuardedBy("this")
+  private long receivedLeases;
 
-  @GuardedBy("this") private long leasesBeforeSync;
+  @GuardedBy("this")
+  private long leasesBeforeSync;
 
   // Only acknowledged leases are shown, because the feeder sends the others again after a failover.
-  @GuardedBy("this") private long acknowledgedLeases;
+  @GuardedBy("this")
+  private long acknowledgedLeases;
 
   // Oldest first.
-  @GuardedBy("this") private final Deque<Received> unacknowledged = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Received> unacknowledged = new ArrayDeque<>();
 
-  @GuardedBy("this") private boolean reportsLag;
+  @GuardedBy("this")
+  private boolean reportsLag;
 
-  @GuardedBy("this") private long acknowledgedLagMillis;
+  @GuardedBy("this")
+  private long acknowledgedLagMillis;
 
-  @GuardedBy("this") private long acknowledgedNanos;
+  @GuardedBy("this")
+  private long acknowledgedNanos;
 
-  @GuardedBy("this") private int startPermille = UNKNOWN;
+  @GuardedBy("this")
+  private int startPermille = UNKNOWN;
 
-  @GuardedBy("this") private int permille = UNKNOWN;
+  @GuardedBy("this")
+  private int permille = UNKNOWN;
 
   SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
     this.open = open;
@@ -82,8 +101,10 @@ final class SessionActivity {
 
   /** Counts the batch's items from {@code nextSequence} on; the earlier ones were resent. */
   synchronized void observe(Batch batch, long nextSequence, long nowNanos) {
+    grants.observeClock(batch.getSourceClockMillis(), nowNanos);
     for (long i = nextSequence - batch.getFirstSequence(); i < batch.getItemsCount(); i++) {
       Item item = batch.getItems((int) i);
+      grants.observe(item, nowNanos);
       switch (item.getKindCase()) {
         case BEGIN_SYNC -> beginSync(nowNanos);
         case END_SYNC -> isSyncOpen = false;
@@ -103,7 +124,8 @@ final class SessionActivity {
     }
   }
 
-  @GuardedBy("this") private void beginSync(long nowNanos) {
+  @GuardedBy("this")
+  private void beginSync(long nowNanos) {
     isSyncOpen = true;
     isSyncResumed = false;
     syncStartNanos = nowNanos;
@@ -120,7 +142,8 @@ final class SessionActivity {
     acknowledgedNanos = nowNanos;
   }
 
-  @GuardedBy("this") private OptionalLong lagMillis(long nowNanos) {
+  @GuardedBy("this")
+  private OptionalLong lagMillis(long nowNanos) {
     if (!reportsLag || endNanos.isPresent()) {
       return OptionalLong.empty();
     }
@@ -146,7 +169,8 @@ final class SessionActivity {
   synchronized FeederConnection describe(ClientConnection client, long nowNanos) {
     boolean expectsPings = open.getInstance() != 0 && !hasEnded();
     long silentNanos = expectsPings ? nowNanos - awaitingSinceNanos.orElse(nowNanos) : 0;
-    return FeederConnection.newBuilder()
+    return grants
+        .describe()
         .setSource(open.getSource())
         .setFeeder(open.getFeeder())
         .setAddress(client.address())
@@ -154,6 +178,7 @@ final class SessionActivity {
         .setSession(session)
         .setLongRunning(isLongRunning())
         .setInstance(open.getInstance())
+        .setTookOver(open.hasReplacesInstance())
         .setSilentMillis(TimeUnit.NANOSECONDS.toMillis(Math.max(0, silentNanos)))
         .build();
   }
@@ -183,7 +208,8 @@ final class SessionActivity {
         lagMillis(nowNanos));
   }
 
-  @GuardedBy("this") private SyncProgress progress(long nowNanos) {
+  @GuardedBy("this")
+  private SyncProgress progress(long nowNanos) {
     long leases = Math.max(0, acknowledgedLeases - leasesBeforeSync);
     // The first batches arrive at once, so a shorter time would exaggerate the rate.
     long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));

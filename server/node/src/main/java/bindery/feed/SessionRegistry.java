@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  */
 public final class SessionRegistry {
   private static final Duration WAITER_LIFETIME = Duration.ofSeconds(5);
-  private static final int WAITERS_MAX = 1_024;
+  private static final int WAITERS_PER_SOURCE_MAX = 16;
 
   private record Key(String source, String feeder) {}
 
@@ -52,9 +52,20 @@ public final class SessionRegistry {
             first.activity().session() > second.activity().session() ? first : second);
   }
 
-  /** Lists a waiting feeder for a few seconds. Beyond {@value #WAITERS_MAX}, it is not listed. */
-  void addWaiter(FeederConnection waiter) {
-    if (waitersByInstance.size() < WAITERS_MAX) {
+  /**
+   * Lists a waiting feeder for a few seconds, unless its source has {@value
+   * #WAITERS_PER_SOURCE_MAX} others. The source must exist, which bounds the list.
+   */
+  synchronized void addWaiter(FeederConnection waiter) {
+    long others =
+        waitersByInstance.values().stream()
+            .map(Waiter::connection)
+            .filter(
+                other ->
+                    other.getSource().equals(waiter.getSource())
+                        && other.getInstance() != waiter.getInstance())
+            .count();
+    if (others < WAITERS_PER_SOURCE_MAX) {
       waitersByInstance.put(waiter.getInstance(), new Waiter(waiter, System.nanoTime()));
     }
   }

@@ -8,6 +8,7 @@ import bindery.v1.Alive;
 import bindery.v1.FeedGrpc;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
+import bindery.v1.FeederConnection;
 import bindery.v1.Item;
 import bindery.v1.Open;
 import io.grpc.CallOptions;
@@ -97,6 +98,21 @@ final class SessionRegistryTest {
       channel.shutdownNow();
       var unused = loop.shutdownGracefully();
     }
+  }
+
+  @Test
+  void waitersOfOneSource_doNotHideThoseOfAnother() {
+    SessionRegistry registry = new SessionRegistry();
+    for (int instance = 1; instance <= 1_100; instance++) {
+      registry.addWaiter(
+          FeederConnection.newBuilder().setSource("a").setInstance(instance).build());
+    }
+    registry.addWaiter(FeederConnection.newBuilder().setSource("b").setInstance(2_000).build());
+
+    assertThat(registry.connections())
+        .extracting(FeederConnection::getSource)
+        .contains("a", "b")
+        .hasSizeLessThan(100);
   }
 
   @Test
