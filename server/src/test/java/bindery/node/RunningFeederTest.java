@@ -4,12 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.apiclient.AdminClient;
+import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
+import bindery.base.BackgroundRunner;
 import bindery.cli.CommandRun;
+import bindery.feeder.AckListener;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
+import bindery.feeder.FeederLifecycle;
+import bindery.feeder.FeederNameGuard;
+import bindery.feeder.SourceWatcher;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.KeaTailerFactory;
@@ -22,11 +29,16 @@ import bindery.v1.CheckFeederResponse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -141,6 +153,25 @@ final class RunningFeederTest {
             .toArray(String[]::new));
   }
 
+  /** Appends a grant that the server has made at that time. */
+  private void grant(Path leases, int client, Instant time) throws IOException {
+    String row =
+        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:0%1$d:0%2$d,3600,%3$d,1,1,0,1,128,0,0,,,0,,1,0,0\n";
+    Files.writeString(
+        leases,
+        row.formatted(network, client, time.getEpochSecond() + 3_600),
+        StandardOpenOption.APPEND);
+  }
+
+  private CommandRun history(Instant time) {
+    return answer(
+        "", "lease history 2001:db8:%d:1::1 --at @%d".formatted(network, time.getEpochSecond()));
+  }
+
+  private void awaitConfirmed(Instant time) {
+    eventually(() -> assertThat(check().getConfirmedUntil()).isGreaterThan(time.getEpochSecond()));
+  }
+
   private static CommandRun answer(String answer, String command) {
     return CommandRun.answering(answer, (command + " --server " + node.apiAddress()).split(" "));
   }
@@ -188,6 +219,123 @@ final class RunningFeederTest {
     second.awaitOutput("resynced", 1);
     awaitLeasesOnLink(2);
     assertThat(succeed("link list")).contains(source + "/2");
+  }
+
+  @Test
+  void takeover_makesHistoryUnknownFromTheFirstUnfedGrant_andKeepsTheSourceAlive()
+      throws Exception {
+    Feeder first = new Feeder("live", leaseFile("first", 3), 1).awaitOutput("resynced", 1);
+    Path leases = leaseFile("second", 3);
+    Feeder second = new Feeder("live", leases, 1);
+    await().atMost(TIMEOUT).until(second.tailer.guard()::isWaiting);
+    Instant whileWaiting = Instant.now();
+    awaitConfirmed(whileWaiting.plusSeconds(1));
+    Instant granted = Instant.now();
+    grant(leases, 4, granted);
+    awaitConfirmed(granted.plusSeconds(1));
+    assertThat(history(granted).exit()).isZero();
+
+    first.stop();
+    second.awaitOutput("resynced", 1);
+
+    assertThat(history(granted).exit()).isEqualTo(6);
+    assertThat(history(whileWaiting).exit()).isZero();
+    // The gap was reported in a heartbeat, so the source now needs further ones.
+    long resynced = lastItemMillis();
+    eventually(() -> assertThat(lastItemMillis()).isGreaterThan(resynced + 1_000));
+
+    assertThat(succeed("health")).doesNotContain(source + " may be missing");
+  }
+
+  private long lastItemMillis() throws Exception {
+    return new AdminClient(servers, TIMEOUT)
+        .status().getSourcesList().stream()
+            .filter(each -> each.getName().equals(source))
+            .findAny()
+            .orElseThrow()
+            .getLastItemMillis();
+  }
+
+  @Test
+  void displacedFeeder_waitsAlthoughItHasNothingToSend() throws Exception {
+    FeederChecker checker = FeederChecker.of(servers, TIMEOUT);
+    FeederNameGuard guard = new FeederNameGuard(checker, source, "live", System::nanoTime);
+    FeederLifecycle lifecycle = new FeederLifecycle(servers, FeedOptions.DEFAULT, guard);
+    SourceWatcher watcher =
+        new SourceWatcher(checker, lifecycle, InstantSource.system(), time -> true, ids -> {});
+    try (BackgroundRunner runner = new BackgroundRunner("idle-feeder")) {
+      var unused =
+          runner.schedule(
+              "feed",
+              Duration.ZERO,
+              () -> lifecycle.run(new IdleFeeder(), OptionalLong.empty(), () -> 1));
+      await().atMost(TIMEOUT).until(guard::holdsName);
+      FeederId serving =
+          new FeederId(source, "live", 2, 22, OptionalLong.of(check().getInstance()));
+
+      try (FeedStream taken =
+          FeedStream.open(servers, serving, FeedOptions.DEFAULT.asService(), acked -> {})) {
+        var unusedDelay = watcher.poll();
+
+        await().atMost(TIMEOUT).until(guard::isWaiting);
+        assertThat(check().getSession()).isEqualTo(taken.opened().getSession());
+        assertThat(check().getTookOver()).isTrue();
+      }
+    }
+  }
+
+  /** Sends nothing, like {@code kea-ha} while Kea is down. */
+  private static final class IdleFeeder implements FeederLifecycle.Feeder {
+    @Override
+    public boolean isStopping() {
+      return Thread.currentThread().isInterrupted();
+    }
+
+    @Override
+    public AckListener beforeSession(boolean isResuming) {
+      return acked -> {};
+    }
+
+    @Override
+    public void feed(FeedStream stream, boolean isResuming)
+        throws ApiException, InterruptedException {
+      while (!isStopping()) {
+        stream.throwIfFailed();
+        Thread.sleep(50);
+      }
+    }
+
+    @Override
+    public void onTakeover(Optional<Instant> missingSince) {}
+
+    @Override
+    public void onItemsLost(ApiException reason) {}
+
+    @Override
+    public void onEpochRaised(FeederLifecycle.EpochConflict reason, ApiException refusal) {}
+  }
+
+  @Test
+  void importWithNewerGrants_isKeptUntilTheServerWritesTheFeedersFile() throws Exception {
+    Path outdated = leaseFile("outdated", 2);
+    Files.setLastModifiedTime(outdated, FileTime.from(Instant.now().minusSeconds(600)));
+    Feeder feeder = new Feeder("live", outdated, 1).awaitOutput("resynced", 1);
+    Path current = leaseFile("current", 3);
+    grant(current, 4, Instant.now().minusSeconds(60));
+
+    try (CapturedLog log = new CapturedLog(LeaseFileTailer.class)) {
+      succeed("feed kea-csv --yes --source " + source + " " + current);
+      eventually(
+          () ->
+              assertThat(String.join("\n", log.lines()))
+                  .contains("event=import_kept")
+                  .doesNotContain("event=source_overwritten"));
+    }
+    awaitLeasesOnLink(4);
+
+    grant(outdated, 1, Instant.now());
+    feeder.awaitOutput("resynced", 2);
+    awaitLeasesOnLink(2);
   }
 
   @Test

@@ -41,18 +41,16 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
   void start(FeederId feeder, Open.Mode mode, boolean isReconnect) {
     server.channel().resetConnectBackoff();
     FeedGrpc.newStub(server.channel()).stream(this);
-    requests()
-        .onNext(
-            FeedRequest.newBuilder()
-                .setOpen(
-                    Open.newBuilder()
-                        .setSource(feeder.source())
-                        .setFeeder(feeder.feeder())
-                        .setEpoch(feeder.epoch())
-                        .setMode(mode)
-                        .setInstance(feeder.instance())
-                        .setReconnect(isReconnect && feeder.instance() != 0))
-                .build());
+    Open.Builder open =
+        Open.newBuilder()
+            .setSource(feeder.source())
+            .setFeeder(feeder.feeder())
+            .setEpoch(feeder.epoch())
+            .setMode(mode)
+            .setInstance(feeder.instance())
+            .setReconnect(isReconnect && feeder.instance() != 0);
+    feeder.replacesInstance().ifPresent(open::setReplacesInstance);
+    requests().onNext(FeedRequest.newBuilder().setOpen(open).build());
   }
 
   /**

@@ -3,13 +3,14 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.feeder.AckListener.Committed;
 import bindery.model.HostPort;
 import bindery.model.LineLimit;
 import bindery.model.UpdateLimits;
 import bindery.v1.Ack;
 import bindery.v1.Batch;
+import bindery.v1.CheckFeederResponse;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
 import bindery.v1.Item;
@@ -24,9 +25,6 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -56,6 +54,7 @@ public final class FeedStream implements AutoCloseable {
   // exception.
   private static final Duration RETRY_WARNING_THRESHOLD = Duration.ofHours(1);
   private static final long TICK_MILLIS = 200;
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(1);
   private static final long BACKLOG_MILLIS_MIN = 1_000;
   // The cluster takes a feeder for stopped if it gets no clock sample for several such intervals.
   private static final Duration CLOCK_SAMPLE_INTERVAL = Duration.ofSeconds(20);
@@ -66,39 +65,52 @@ public final class FeedStream implements AutoCloseable {
   private final FeedOptions options;
   private final AckListener listener;
   private final FeedCall.Listener callbacks = new Callbacks();
-  private final ScheduledExecutorService timer =
-      Executors.newSingleThreadScheduledExecutor(new DaemonThreads("feed-stream"));
+  private final BackgroundRunner timer = new BackgroundRunner("feed-stream", this::onTaskFailed);
 
   // Held while calling the listener, to keep the calls in order. Acquired before the monitor.
   private final ReentrantLock deliveryLock = new ReentrantLock();
 
-  @GuardedBy("this") private @Nullable FeedOutbox outbox; // null until the first session opens
+  @GuardedBy("this")
+  private @Nullable FeedOutbox outbox; // null until the first session opens
 
-  @GuardedBy("this") private @Nullable FeedCall call;
+  @GuardedBy("this")
+  private @Nullable FeedCall call;
 
-  @GuardedBy("this") private @Nullable Opened opened;
+  @GuardedBy("this")
+  private @Nullable Opened opened;
 
-  @GuardedBy("this") private @Nullable ApiException failure;
+  @GuardedBy("this")
+  private @Nullable ApiException failure;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
-  @GuardedBy("this") private boolean hasUnconfirmedOpen; // an open request may still be committed
+  @GuardedBy("this")
+  private boolean hasUnconfirmedOpen; // an open request may still be committed
 
-  @GuardedBy("this") private int flushers;
+  @GuardedBy("this")
+  private int flushers;
 
-  @GuardedBy("this") private long deliveredThrough;
+  @GuardedBy("this")
+  private long deliveredThrough;
 
-  @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
+  @GuardedBy("this")
+  private final FeedRetryPolicy retryPolicy;
 
-  @GuardedBy("this") private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
+  @GuardedBy("this")
+  private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
 
-  @GuardedBy("this") private @Nullable LongSupplier arrivalDelayMillis;
+  @GuardedBy("this")
+  private @Nullable LongSupplier arrivalDelayMillis;
 
-  @GuardedBy("this") private @Nullable BatchPacer pacer;
+  @GuardedBy("this")
+  private @Nullable BatchPacer pacer;
 
-  @GuardedBy("this") private boolean isSendScheduled;
+  @GuardedBy("this")
+  private boolean isSendScheduled;
 
-  @GuardedBy("this") private long clockSampleNanos = System.nanoTime();
+  @GuardedBy("this")
+  private long clockSampleNanos = System.nanoTime();
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -131,10 +143,9 @@ public final class FeedStream implements AutoCloseable {
 
   private void begin() throws ApiException, InterruptedException {
     connect();
-    var unused =
-        timer.scheduleWithFixedDelay(
-            this::checkTimeout, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
-    var unusedPings = timer.scheduleWithFixedDelay(this::ping, 1, 1, TimeUnit.SECONDS);
+    Duration tick = Duration.ofMillis(TICK_MILLIS);
+    timer.repeat("feed-timeout", tick, tick, this::checkTimeout);
+    timer.repeat("feed-ping", PING_INTERVAL, PING_INTERVAL, this::ping);
     Set<HostPort> probed = new HashSet<>();
     Set<HostPort> wrongPorts = new HashSet<>();
     Optional<FeedCall> unanswered = awaitSession();
@@ -184,6 +195,10 @@ public final class FeedStream implements AutoCloseable {
       from.cancel(text);
       onCallFailed(from, Status.UNAVAILABLE.withDescription(text));
     }
+  }
+
+  public FeederId feeder() {
+    return feeder;
   }
 
   public synchronized Opened opened() {
@@ -305,17 +320,19 @@ public final class FeedStream implements AutoCloseable {
       }
       notifyAll();
     }
-    timer.shutdownNow();
+    timer.close();
   }
 
-  @GuardedBy("this") private boolean hasCapacity(int size) {
+  @GuardedBy("this")
+  private boolean hasCapacity(int size) {
     FeedOutbox buffer = outbox();
     return buffer.isEmpty()
         || (buffer.itemCount() < options.windowItems()
             && buffer.bytes() + size <= options.windowBytes());
   }
 
-  @GuardedBy("this") private FeedOutbox outbox() {
+  @GuardedBy("this")
+  private FeedOutbox outbox() {
     if (outbox == null) {
       throw new IllegalStateException("the feed stream was never opened");
     }
@@ -348,7 +365,8 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void sendPending() {
+  @GuardedBy("this")
+  private void sendPending() {
     FeedCall current = call;
     // The transport is ready before the server has opened the session.
     if (current == null || !current.isOpened() || failure != null || closed) {
@@ -385,14 +403,15 @@ public final class FeedStream implements AutoCloseable {
   }
 
   // If it returns true, the timer sends the held items.
-  @GuardedBy("this") private boolean isPacing() {
+  @GuardedBy("this")
+  private boolean isPacing() {
     long holdNanos =
         pacer == null || outbox().isEmpty()
             ? 0
             : pacer.holdNanos(outbox().itemCount(), System.nanoTime());
     if (holdNanos > 0 && !isSendScheduled) {
       isSendScheduled = true;
-      var unused = timer.schedule(this::sendHeld, holdNanos, TimeUnit.NANOSECONDS);
+      var unused = timer.schedule("feed-send", Duration.ofNanos(holdNanos), this::sendHeld);
     }
     return holdNanos > 0;
   }
@@ -400,6 +419,28 @@ public final class FeedStream implements AutoCloseable {
   private synchronized void sendHeld() {
     isSendScheduled = false;
     sendPending();
+  }
+
+  // Without its timers, the stream would neither send nor fail over.
+  private synchronized void onTaskFailed(String summary, Throwable error) {
+    if (failure == null) {
+      fail(
+          new ApiException(
+              Kind.OTHER, "internal error in the feed stream (report a bug): " + summary, error));
+    }
+  }
+
+  /**
+   * Fails the stream if a check shows a later session of another program. An idle stream gets no
+   * error from its node.
+   */
+  synchronized void failIfDisplaced(CheckFeederResponse latest) {
+    if (failure == null
+        && latest.getSession() > opened().getSession()
+        && latest.getState() != CheckFeederResponse.SessionState.SESSION_STATE_UNSPECIFIED
+        && latest.getInstance() != feeder.instance()) {
+      fail(new ApiException(Kind.FENCED, "a feeder with the same name opened a newer session"));
+    }
   }
 
   private synchronized void ping() {
@@ -423,11 +464,13 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private boolean isAwaiting(FeedCall from) {
+  @GuardedBy("this")
+  private boolean isAwaiting(FeedCall from) {
     return !from.isOpened() || outbox().hasSent();
   }
 
-  @GuardedBy("this") private void fail(ApiException reason) {
+  @GuardedBy("this")
+  private void fail(ApiException reason) {
     failure = reason;
     if (call != null) {
       call.cancel(String.valueOf(reason.getMessage()));
@@ -436,7 +479,8 @@ public final class FeedStream implements AutoCloseable {
     notifyAll();
   }
 
-  @GuardedBy("this") private void onCallFailed(FeedCall failedCall, Status status) {
+  @GuardedBy("this")
+  private void onCallFailed(FeedCall failedCall, Status status) {
     String text =
         failedCall.server().address() + ": " + servers.describe(failedCall.server(), status);
     boolean wasAwaiting = isAwaiting(failedCall);
@@ -475,10 +519,13 @@ public final class FeedStream implements AutoCloseable {
       LOG.debug("feeder {} retries after an error: {}", feeder, text);
     }
     // The stream is closed only under the monitor, so the timer still accepts tasks.
-    var unused = timer.schedule(this::connect, retryPolicy.backoffMillis(), TimeUnit.MILLISECONDS);
+    var unused =
+        timer.schedule(
+            "feed-connect", Duration.ofMillis(retryPolicy.backoffMillis()), this::connect);
   }
 
-  @GuardedBy("this") private void onSessionOpened(FeedCall from, Opened response) {
+  @GuardedBy("this")
+  private void onSessionOpened(FeedCall from, Opened response) {
     if (outbox == null) {
       outbox = new FeedOutbox(response);
       deliveredThrough = response.getLastSequence();
@@ -500,7 +547,8 @@ public final class FeedStream implements AutoCloseable {
 
   // Releases an acknowledged batch. Returns null and fails the stream if the acknowledgement
   // matches no batch.
-  @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
+  @GuardedBy("this")
+  private @Nullable Committed onAck(FeedCall from, Ack ack) {
     if (pacer != null) {
       pacer.recordAck(outbox().itemCount(), System.nanoTime());
     }

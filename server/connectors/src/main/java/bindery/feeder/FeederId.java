@@ -1,5 +1,7 @@
 package bindery.feeder;
 
+import java.util.OptionalLong;
+
 /**
  * Identifies a feeder session by source, feeder name and epoch.
  *
@@ -10,10 +12,16 @@ package bindery.feeder;
  *     resume can use {@link System#currentTimeMillis}
  * @param instance identifies this run of a feeder that waits for its name; 0 to displace any other
  *     session
+ * @param replacesInstance the instance whose session this feeder displaces even if it is active
  */
-public record FeederId(String source, String feeder, long epoch, long instance) {
+public record FeederId(
+    String source, String feeder, long epoch, long instance, OptionalLong replacesInstance) {
   public FeederId(String source, String feeder, long epoch) {
     this(source, feeder, epoch, 0);
+  }
+
+  public FeederId(String source, String feeder, long epoch, long instance) {
+    this(source, feeder, epoch, instance, OptionalLong.empty());
   }
 
   @Override

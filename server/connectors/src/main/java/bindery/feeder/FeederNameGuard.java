@@ -9,6 +9,9 @@ import bindery.v1.CheckFeederResponse;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -33,18 +36,35 @@ public final class FeederNameGuard {
   private final String feeder;
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this") private long instance = newInstance();
+  @GuardedBy("this")
+  private long instance = newInstance();
 
   // Null while the name is this feeder's.
-  @GuardedBy("this") private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
+  @GuardedBy("this")
+  private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
 
-  @GuardedBy("this") private long storedEpoch;
+  @GuardedBy("this")
+  private long storedEpoch;
 
-  @GuardedBy("this") private boolean hasTakenOver;
+  @GuardedBy("this")
+  private @Nullable Takeover takeover;
 
-  @GuardedBy("this") private boolean isUnsupported;
+  @GuardedBy("this")
+  private OptionalLong replacesInstance = OptionalLong.empty();
 
-  @GuardedBy("this") private boolean wasRefused;
+  @GuardedBy("this")
+  private boolean isUnsupported;
+
+  @GuardedBy("this")
+  private boolean wasRefused;
+
+  /**
+   * Describes a takeover from a rival, whose changes a resync must replace.
+   *
+   * @param missingSince the first grant of this feeder's server that was not fed, if the rival has
+   *     confirmed history beyond it
+   */
+  public record Takeover(Optional<Instant> missingSince) {}
 
   public FeederNameGuard(
       FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {
@@ -59,14 +79,14 @@ public final class FeederNameGuard {
   }
 
   /** Returns the identity with which to open a session. */
-  public synchronized FeederId feederId(long epoch) {
-    return new FeederId(source, feeder, epoch, instance);
+  synchronized FeederId feederId(long epoch) {
+    return new FeederId(source, feeder, epoch, instance, replacesInstance);
   }
 
   /**
    * Returns the cluster's epoch of this feeder at the last check, which a new epoch must exceed.
    */
-  public synchronized long storedEpoch() {
+  synchronized long storedEpoch() {
     return storedEpoch;
   }
 
@@ -83,11 +103,19 @@ public final class FeederNameGuard {
     return policy != null && (wasRefused || policy.hasRival());
   }
 
-  /** Returns true once after each takeover from a rival, whose changes a resync must replace. */
-  public synchronized boolean consumeTakeover() {
-    boolean result = hasTakenOver;
-    hasTakenOver = false;
+  /** Returns each takeover once. */
+  synchronized Optional<Takeover> consumeTakeover() {
+    Optional<Takeover> result = Optional.ofNullable(takeover);
+    takeover = null;
     return result;
+  }
+
+  /**
+   * Returns where to record the server's grants during this wait; empty if the name is this
+   * feeder's.
+   */
+  public synchronized Optional<UnfedGrants> unfedGrants() {
+    return Optional.ofNullable(policy).map(TakeoverPolicy::unfedGrants);
   }
 
   /** Lets a feeder that waits for a rival take over once that has stopped; false if it has none. */
@@ -131,13 +159,12 @@ public final class FeederNameGuard {
     storedEpoch = other.getEpoch();
     boolean hadRival = current.hasRival();
     boolean neededReload = current.needsReload();
+    boolean hadBothServed = current.unfedGrants().haveBothServed();
     String address = other.getAddress().isEmpty() ? "an unknown address" : other.getAddress();
     if (other.getInstance() == instance || current.mayTakeOver(other, nanoClock.getAsLong())) {
       policy = null;
       if (hadRival) {
-        hasTakenOver = true;
-        LOG.info(
-            "event=feeder_takes_over the other program with this feeder's name has stopped; running a full resync");
+        takeOver(current, other, address);
       }
     } else if (current.hasRival() && !hadRival) {
       LOG.warn(
@@ -147,8 +174,33 @@ public final class FeederNameGuard {
           source);
     } else if (current.needsReload() && !neededReload) {
       LOG.warn(
-          "event=feeder_needs_reload the program at {} has used this feeder's name for over a minute, so this feeder will not take over by itself; if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP)",
+          "event=feeder_needs_reload the program at {} keeps this feeder's name, so this feeder takes over by itself only if its DHCP server serves the clients instead; otherwise, if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP)",
           address);
+    }
+    if (policy != null && current.unfedGrants().haveBothServed() && !hadBothServed) {
+      LOG.warn(
+          "event=feeder_needs_reload this feeder's DHCP server and that of the program at {} both grant leases, and only the other's are fed; if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP); if both are right, give each its own name",
+          address);
+    }
+  }
+
+  @GuardedBy("this")
+  private void takeOver(TakeoverPolicy wait, CheckFeederResponse other, String address) {
+    OptionalLong first = wait.unfedGrants().first();
+    boolean wasConfirmed = first.isPresent() && first.getAsLong() < other.getConfirmedUntil();
+    takeover =
+        new Takeover(
+            wasConfirmed
+                ? Optional.of(Instant.ofEpochSecond(first.getAsLong()))
+                : Optional.empty());
+    if (wait.hasTakenOverClients()) {
+      replacesInstance = OptionalLong.of(other.getInstance());
+      LOG.warn(
+          "event=feeder_takes_over this feeder's DHCP server serves clients, and the program at {} with the same name has stopped or sends no grants; running a full resync",
+          address);
+    } else {
+      LOG.info(
+          "event=feeder_takes_over the other program with this feeder's name has stopped; running a full resync");
     }
   }
 
@@ -172,12 +224,8 @@ public final class FeederNameGuard {
    * @throws ApiException the given failure, if no other session caused it, no higher epoch exists,
    *     or the node is too old to say whether that session is open
    */
-  public void awaitName(ApiException failure, boolean wasOpen)
-      throws ApiException, InterruptedException {
-    if (failure.kind() != Kind.FENCED
-        || !(wasOpen
-            || SessionErrors.isNameInUse(failure)
-            || SessionErrors.hasHeldEpoch(failure))) {
+  void awaitName(ApiException failure, boolean wasOpen) throws ApiException, InterruptedException {
+    if (!(wasOpen || SessionErrors.isNameInUse(failure) || SessionErrors.hasHeldEpoch(failure))) {
       throw failure;
     }
     beginWait(wasOpen);
@@ -209,6 +257,7 @@ public final class FeederNameGuard {
     isUnsupported = false;
     if (policy == null) {
       policy = new TakeoverPolicy(wasDisplaced);
+      replacesInstance = OptionalLong.empty();
     }
     if (wasDisplaced) {
       instance = newInstance(); // a clone of the running VM has the old one

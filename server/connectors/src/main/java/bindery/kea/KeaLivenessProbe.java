@@ -27,6 +27,16 @@ final class KeaLivenessProbe implements BackgroundTask {
   }
 
   @Override
+  public String name() {
+    return "kea-probe";
+  }
+
+  @Override
+  public boolean requestsHeartbeats() {
+    return true;
+  }
+
+  @Override
   public Duration runOnce() throws InterruptedException {
     probe();
     return interval.fetch();

@@ -80,6 +80,11 @@ public final class KeaTailerFactory {
     onLinkSync.accept(linkSync);
     return new BackgroundTask() {
       @Override
+      public String name() {
+        return "kea-links";
+      }
+
+      @Override
       public Duration runOnce() throws InterruptedException {
         var unused = linkSync.poll();
         return LINK_POLL_INTERVAL;

@@ -57,7 +57,7 @@ final class FeederNameGuardTest {
   @EnumSource(names = {"CLOSED", "SILENT", "SESSION_STATE_UNSPECIFIED"})
   void deadSession_delaysNobody(SessionState state) throws Exception {
     assertThat(takesOverAfter(state, 1)).isZero();
-    assertThat(guard.consumeTakeover()).isFalse();
+    assertThat(guard.consumeTakeover()).isEmpty();
   }
 
   @Test
@@ -68,7 +68,7 @@ final class FeederNameGuardTest {
     }
     assertThat(guard.request().getWaiting()).isFalse();
     assertThat(takesOverAfter(SessionState.SILENT, 1)).isZero();
-    assertThat(guard.consumeTakeover()).isFalse();
+    assertThat(guard.consumeTakeover()).isEmpty();
   }
 
   @Test
@@ -77,7 +77,7 @@ final class FeederNameGuardTest {
     assertThat(guard.request().getWaiting()).isTrue();
 
     assertThat(takesOverAfter(SessionState.CLOSED, 60)).isEqualTo(4);
-    assertThat(guard.consumeTakeover()).isTrue();
+    assertThat(guard.consumeTakeover()).isPresent();
     assertThat(guard.storedEpoch()).isEqualTo(70);
   }
 

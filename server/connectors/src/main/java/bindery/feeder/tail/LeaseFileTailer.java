@@ -2,10 +2,9 @@ package bindery.feeder.tail;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
-import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
 import bindery.feeder.AckListener;
 import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedEntry.LineRange;
@@ -13,6 +12,7 @@ import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
+import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SessionErrors;
 import bindery.feeder.SourceWatcher;
@@ -23,11 +23,10 @@ import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -45,15 +44,12 @@ import org.slf4j.LoggerFactory;
 public final class LeaseFileTailer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileTailer.class);
 
-  /** Effectively forever, but still representable in nanoseconds. */
-  private static final Duration NO_DEADLINE = Duration.ofDays(36_500);
-
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
   private final TailerOptions options;
   private final LeaseJournal journal;
   private final List<BackgroundTask> backgroundTasks;
-  private final ServerList servers;
+
   private final Consumer<String> reporter;
   private final TailerState state = new TailerState(System::nanoTime);
   private final LineLimit rejectWarnings =
@@ -66,13 +62,16 @@ public final class LeaseFileTailer {
   private final TailerProgressReporter progress;
   private final CoverageSupport coverage;
   private final FeederNameGuard guard;
+  private final FeederLifecycle lifecycle;
   private final SourceWatcher watcher;
-  // Accessed only by the tailing thread.
-  private long epoch;
-  private boolean isOpen; // whether the current session was ever opened
+  private final LineLimit importWarnings =
+      new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   /** A periodic task that runs alongside the tailer on its own thread. */
   public interface BackgroundTask {
+    /** Returns the name under which a failure is logged. */
+    String name();
+
     /**
      * Runs the task once and returns the delay until the next run. An exception is logged and the
      * task runs again.
@@ -82,6 +81,11 @@ public final class LeaseFileTailer {
     /** Returns whether this task allows feeding to start; polled until true. */
     default boolean isReady() throws InterruptedException {
       return true;
+    }
+
+    /** Returns whether this task requests heartbeats while the server responds. */
+    default boolean requestsHeartbeats() {
+      return false;
     }
 
     /** Called before the first run, with the guard that says whether the task may write. */
@@ -111,7 +115,7 @@ public final class LeaseFileTailer {
       Function<Runnable, List<BackgroundTask>> backgroundTasks) {
     this.options = options;
     this.journal = journal;
-    this.servers = servers;
+
     this.reporter = reporter;
     this.backgroundTasks = List.copyOf(backgroundTasks.apply(state::requestHeartbeat));
     positionFile =
@@ -121,11 +125,15 @@ public final class LeaseFileTailer {
     progress = new TailerProgressReporter(tracker, state, admin, reporter, System::nanoTime);
     FeederChecker checker = FeederChecker.of(adminServers, options.callTimeout());
     guard = new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
+    lifecycle =
+        new FeederLifecycle(
+            servers, FeedOptions.DEFAULT.withSourceClock(System::currentTimeMillis), guard);
     watcher =
         new SourceWatcher(
             checker,
-            guard,
-            this::onImport,
+            lifecycle,
+            InstantSource.system(),
+            this::undoImport,
             ids -> this.backgroundTasks.forEach(task -> task.onLinksChanged(ids)));
   }
 
@@ -133,9 +141,20 @@ public final class LeaseFileTailer {
     return guard;
   }
 
-  private void onImport() {
+  // The server may have moved to another file, and the operator may have imported that one.
+  private boolean undoImport(Instant newestGrant) {
+    if (options.file().toFile().lastModified() < newestGrant.toEpochMilli()) {
+      if (importWarnings.admits()) {
+        LOG.warn(
+            "event=import_kept {}, and may have grants that are newer than {}; the feeder keeps the imported leases until the DHCP server writes to that file; if the server now uses another file, restart the feeder with it; if the import was wrong, reload the feeder",
+            SourceWatcher.IMPORTED,
+            options.file());
+      }
+      return false;
+    }
     LOG.warn("event=source_overwritten {}; running a full resync", SourceWatcher.IMPORTED);
     state.requestResync();
+    return true;
   }
 
   private void onRejected(LineRange lines, String lease, String reason) {
@@ -179,32 +198,36 @@ public final class LeaseFileTailer {
       throws IOException, ApiException, InterruptedException {
     checkDirectories();
     journal.check();
-    ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            3 + backgroundTasks.size(), new DaemonThreads("follow-aside"));
-    try {
-      repeat(
-          executor,
-          () -> {
-            if (!guard.isWaiting()) {
-              progress.check();
-            }
-            return TailerProgressReporter.CHECK_INTERVAL;
-          });
-      repeat(executor, coverage::refresh);
-      for (BackgroundTask backgroundTask : backgroundTasks) {
-        backgroundTask.onStart(guard);
-        awaitReady(backgroundTask);
-        repeat(executor, backgroundTask::runOnce);
+    // Each task can block on the cluster, the server or the file, so each has a thread.
+    try (UnfedGrantReader grants =
+            new UnfedGrantReader(journal, guard, InstantSource.system(), options.pollInterval());
+        BackgroundRunner runner =
+            new BackgroundRunner(
+                "follow-aside", 4 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
+      runner.repeat(
+          "feed-progress",
+          Duration.ZERO,
+          TailerProgressReporter.CHECK_INTERVAL,
+          this::reportProgress);
+      runner.repeatAfterReturnedDelay("cluster-level", RETRY_DELAY, coverage::refresh);
+      runner.repeatAfterReturnedDelay("unfed-grants", RETRY_DELAY, grants::poll);
+      for (BackgroundTask task : backgroundTasks) {
+        task.onStart(guard);
+        awaitReady(task);
+        runner.repeatAfterReturnedDelay(task.name(), RETRY_DELAY, task::runOnce);
       }
-      repeat(executor, watcher::poll);
-      runSessions(loadPosition(), clock, nanoTime);
+      runner.repeatAfterReturnedDelay("source-changes", RETRY_DELAY, watcher::poll);
+      Optional<SavedPosition> saved = loadPosition();
+      lifecycle.run(
+          new Sessions(saved, nanoTime),
+          saved.stream().mapToLong(SavedPosition::epoch).findAny(),
+          clock);
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
         throw e;
       }
     } finally {
-      executor.shutdownNow();
+
       reporter.accept(progress.statusLine());
     }
   }
@@ -290,96 +313,17 @@ public final class LeaseFileTailer {
     }
   }
 
-  // Reruns the task after the delay that it returns, even if it throws.
-  private static void repeat(ScheduledThreadPoolExecutor executor, Callable<Duration> task) {
-    executor.execute(() -> runAndRepeat(executor, task));
-  }
-
-  private static void runAndRepeat(ScheduledThreadPoolExecutor executor, Callable<Duration> task) {
-    Duration delay = RETRY_DELAY;
-    try {
-      delay = task.call();
-    } catch (InterruptedException e) {
-      return;
-    } catch (Exception e) {
-      LOG.error(
-          "event=follower_fault a background task of the feeder failed; this is a bug, please"
-              + " report it",
-          e);
-    }
-    if (!executor.isShutdown()) {
-      var unused =
-          executor.schedule(
-              () -> runAndRepeat(executor, task), delay.toMillis(), TimeUnit.MILLISECONDS);
+  private void reportProgress() throws InterruptedException {
+    if (!guard.isWaiting()) {
+      progress.check();
     }
   }
 
-  private void runSessions(Optional<SavedPosition> saved, LongSupplier clock, LongSupplier nanoTime)
-      throws ApiException, InterruptedException, IOException {
-    epoch = saved.map(SavedPosition::epoch).orElseGet(clock::getAsLong);
-    Optional<SavedPosition> from = saved;
-    while (!state.isStopping()) {
-      if (guard.consumeTakeover()) {
-        backgroundTasks.forEach(BackgroundTask::onWritesLost);
-        epoch = Math.max(clock.getAsLong(), Math.max(epoch, guard.storedEpoch()) + 1);
-        from = Optional.empty();
-      }
-      long startNanos = System.nanoTime();
-      try {
-        runSession(from, nanoTime);
-      } catch (ApiException e) {
-        if (!isOpen && SessionErrors.isNameInUse(e)) {
-          awaitName(e);
-          continue; // the position is still valid if that session was this feeder's, before a crash
-        }
-        long heldEpoch = isOpen ? 0 : SessionErrors.heldEpoch(e);
-        long now = clock.getAsLong();
-        // The clock may have been corrected while the tailer waited for the cluster.
-        long startMillis = now - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-        if (heldEpoch > now) {
-          reporter.accept(
-              "the clock was set back since this feeder's last start; using a higher epoch");
-          epoch = heldEpoch;
-        } else if (e.kind() == Kind.FENCED && from.isPresent() && !isOpen) {
-          // Another program used a higher epoch, and may have exited long ago.
-          LOG.warn(
-              "event=position_unusable another program has used this feeder name since the position"
-                  + " was saved: {}; running a full resync",
-              e.getMessage());
-        } else if (heldEpoch > epoch && heldEpoch < startMillis) {
-          reporter.accept("the clock was behind when this feeder started; using a higher epoch");
-        } else if (e.kind() == Kind.RESTORED) {
-          onItemsLost(e);
-        } else {
-          awaitName(e);
-          epoch = Math.max(epoch, guard.storedEpoch());
-        }
-      }
-      epoch = Math.max(clock.getAsLong(), epoch + 1);
-      from = Optional.empty();
-    }
-  }
-
-  private void onItemsLost(ApiException reason) {
-    state.countGap();
-    if (SessionErrors.isRemoval(reason)) {
-      LOG.warn(
-          "event=source_removed {}; running a full resync; to remove it permanently, stop this feeder first",
-          reason.getMessage());
-    } else {
-      LOG.warn("event=cluster_restored {}; running a full resync", reason.getMessage());
-    }
-    backgroundTasks.forEach(BackgroundTask::onWritesLost);
-  }
-
-  private void awaitName(ApiException failure) throws ApiException, InterruptedException {
-    state.setCaughtUp(false);
-    state.beginWaiting();
-    try {
-      guard.awaitName(failure, isOpen);
-    } finally {
-      state.endWaiting();
-    }
+  private static void logFailure(String summary, Throwable failure) {
+    LOG.error(
+        "event=follower_fault {}; a background task of the feeder failed, and runs again; this is a bug, please report it",
+        summary,
+        failure);
   }
 
   private static boolean hasForeignSession(SavedPosition saved, Opened opened) {
@@ -388,28 +332,16 @@ public final class LeaseFileTailer {
         && opened.getPrevious().getSession() != saved.session();
   }
 
-  private void runSession(Optional<SavedPosition> from, LongSupplier nanoTime)
-      throws ApiException, InterruptedException, IOException {
-    state.setCaughtUp(false);
-    isOpen = false;
-    AckListener listener =
-        tracker.begin(
-            from.map(saved -> new AckedProgress(saved.sequence(), Optional.of(saved.position())))
-                .orElse(AckedProgress.NONE));
-    try (FeedStream stream = open(listener)) {
-      isOpen = true;
-      guard.onOpened();
-      if (from.isPresent()) {
-        SavedPosition saved = from.get();
-        SessionErrors.checkNothingLost(
-            stream.opened(), guard.feederId(epoch), saved.incarnation(), saved.sequence());
-        if (hasForeignSession(saved, stream.opened())) {
-          LOG.warn(
-              "event=position_unusable another program may have used this feeder name since the position was saved; running a full resync");
-          return; // a new epoch fences that program, which may have a copy of the position
-        }
-      }
-      TailerSession.Context context =
+  /** Feeds the lease file in each session of the lifecycle. */
+  private final class Sessions implements FeederLifecycle.Feeder {
+    private final Optional<SavedPosition> saved;
+    private final TailerSession.Context context;
+    private Optional<Instant> missingSince = Optional.empty();
+
+    Sessions(Optional<SavedPosition> saved, LongSupplier nanoTime) {
+      this.saved = saved;
+      boolean probesServer = backgroundTasks.stream().anyMatch(BackgroundTask::requestsHeartbeats);
+      context =
           new TailerSession.Context(
               options,
               journal,
@@ -419,23 +351,84 @@ public final class LeaseFileTailer {
               coverage,
               positionFile,
               reporter,
-              nanoTime);
-      new TailerSession(context, stream, epoch).run(from);
+              nanoTime,
+              () -> !probesServer && watcher.areHeartbeatsExpected());
     }
-  }
 
-  private FeedStream open(AckListener listener) throws ApiException, InterruptedException {
-    state.beginWaiting();
-    try {
-      return FeedStream.open(
-          servers,
-          guard.feederId(epoch),
-          FeedOptions.DEFAULT
-              .asService()
-              .withGiveUpAfter(NO_DEADLINE)
-              .withSourceClock(System::currentTimeMillis),
-          listener);
-    } finally {
+    @Override
+    public boolean isStopping() {
+      return state.isStopping();
+    }
+
+    @Override
+    public AckListener beforeSession(boolean isResuming) {
+      return tracker.begin(
+          saved
+              .filter(unused -> isResuming)
+              .map(from -> new AckedProgress(from.sequence(), Optional.of(from.position())))
+              .orElse(AckedProgress.NONE));
+    }
+
+    @Override
+    public void feed(FeedStream stream, boolean isResuming)
+        throws ApiException, InterruptedException, IOException {
+      Optional<SavedPosition> from = saved.filter(unused -> isResuming);
+      if (from.isPresent()) {
+        SessionErrors.checkNothingLost(
+            stream.opened(), stream.feeder(), from.get().incarnation(), from.get().sequence());
+        if (hasForeignSession(from.get(), stream.opened())) {
+          LOG.warn(
+              "event=position_unusable another program may have used this feeder name since the position was saved; running a full resync");
+          return; // a new epoch fences that program, which may have a copy of the position
+        }
+      }
+      TailerSession session = new TailerSession(context, stream);
+      if (missingSince.isPresent()) {
+        session.reportGap(missingSince.get());
+        missingSince = Optional.empty();
+      }
+      session.run(from);
+    }
+
+    @Override
+    public void onTakeover(Optional<Instant> since) {
+      missingSince = since;
+      backgroundTasks.forEach(BackgroundTask::onWritesLost);
+    }
+
+    @Override
+    public void onItemsLost(ApiException reason) {
+      state.countGap();
+      if (SessionErrors.isRemoval(reason)) {
+        LOG.warn(
+            "event=source_removed {}; running a full resync; to remove it permanently, stop this feeder first",
+            reason.getMessage());
+      } else {
+        LOG.warn("event=cluster_restored {}; running a full resync", reason.getMessage());
+      }
+      backgroundTasks.forEach(BackgroundTask::onWritesLost);
+    }
+
+    @Override
+    public void onEpochRaised(FeederLifecycle.EpochConflict reason, ApiException refusal) {
+      if (reason == FeederLifecycle.EpochConflict.NAME_WAS_USED) {
+        LOG.warn(
+            "event=position_unusable {}: {}; running a full resync",
+            reason.description(),
+            refusal.getMessage());
+      } else {
+        reporter.accept(reason.description() + "; using a higher epoch");
+      }
+    }
+
+    @Override
+    public void beginWaiting() throws InterruptedException {
+      state.setCaughtUp(false);
+      state.beginWaiting();
+    }
+
+    @Override
+    public void endWaiting() {
       state.endWaiting();
     }
   }

@@ -12,13 +12,16 @@ import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
+import bindery.v1.Alive;
 import bindery.v1.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +50,7 @@ final class TailerSession {
   private final LeaseJournal journal;
   private final FeedStream stream;
   private final FeedEntryWriter writer;
-  private final long epoch;
+  private final BooleanSupplier confirmsWithHeartbeats;
   private final FeedTracker tracker;
   private final FailedRowTracker failedRows;
   private final TailerState state;
@@ -93,6 +96,8 @@ final class TailerSession {
    *
    * @param positionFile empty if the position is not saved
    * @param reporter receives status lines for the operator
+   * @param confirmsWithHeartbeats whether each confirmation needs a heartbeat, because the cluster
+   *     expects them and no task probes the server
    */
   record Context(
       TailerOptions options,
@@ -103,9 +108,10 @@ final class TailerSession {
       CoverageSupport coverage,
       Optional<PositionFile> positionFile,
       Consumer<String> reporter,
-      LongSupplier nanoTime) {}
+      LongSupplier nanoTime,
+      BooleanSupplier confirmsWithHeartbeats) {}
 
-  TailerSession(Context context, FeedStream stream, long epoch) {
+  TailerSession(Context context, FeedStream stream) {
     options = context.options();
     journal = context.journal();
     tracker = context.tracker();
@@ -118,7 +124,17 @@ final class TailerSession {
     coverage =
         new TailerCoverage(context.coverage(), InstantSource.system(), options.pollInterval());
     this.stream = stream;
-    this.epoch = epoch;
+    confirmsWithHeartbeats = context.confirmsWithHeartbeats();
+  }
+
+  /** Makes history unknown from that time until now. Call it before {@link #run}. */
+  void reportGap(Instant since) throws ApiException, InterruptedException {
+    writer.put(
+        Item.newBuilder()
+            .setAlive(Alive.newBuilder().setMissingSince(since.getEpochSecond()))
+            .build());
+    // The rest of the gap, up to the resync, is the time that no session has confirmed.
+    writer.sendHeartbeat();
   }
 
   /**
@@ -288,6 +304,9 @@ final class TailerSession {
     }
     if (due.isPresent()) {
       writer.put(due.get());
+      if (confirmsWithHeartbeats.getAsBoolean()) {
+        writer.sendHeartbeat();
+      }
     }
   }
 
@@ -460,7 +479,7 @@ final class TailerSession {
           .save(
               new SavedPosition(
                   options.positionOwner(),
-                  epoch,
+                  stream.feeder().epoch(),
                   session,
                   acked.sequence(),
                   stream.opened().getIncarnation(),

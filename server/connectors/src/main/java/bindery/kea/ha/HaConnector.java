@@ -6,6 +6,7 @@ import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
 import bindery.feeder.SweepCount;
@@ -83,7 +84,8 @@ public final class HaConnector implements AutoCloseable {
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -151,24 +153,32 @@ public final class HaConnector implements AutoCloseable {
     FeederNameGuard guard =
         new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
     links.guardWith(guard);
-    // Unlike a request, a gap keeps the pauses between reconciliations, which protect Kea.
-    SourceWatcher watcher =
-        new SourceWatcher(
-            checker, guard, () -> gaps.open(SourceWatcher.IMPORTED), links::onLinksChanged);
-    LinkSyncThread linkSync = new LinkSyncThread(links, watcher);
+
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
-            .asService()
             .withItemListener(config::onItem)
             .withSourceClock(context.keaClock()::knownMillis)
             .withWindow(limits.queued(), QUEUED_BYTES_MAX)
             .withTimeouts(OPEN_TIMEOUT, ACK_TIMEOUT);
+    FeederLifecycle lifecycle = new FeederLifecycle(servers, feedOptions, guard);
+    SourceWatcher watcher =
+        new SourceWatcher(
+            checker,
+            lifecycle,
+            context.scheduler(),
+            newestGrant -> {
+              // Unlike a request, a gap keeps the pauses between reconciliations, which protect
+              // Kea.
+              gaps.open(SourceWatcher.IMPORTED);
+              return true; // Kea itself has the newest leases
+            },
+            links::onLinksChanged);
+    LinkSyncThread linkSync = new LinkSyncThread(links, watcher);
     HaFeed feed =
         new HaFeed(
             servers,
             options,
-            feedOptions,
-            guard,
+            lifecycle,
             gaps,
             context.arrivalDelay(),
             commitWait,

@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
 import bindery.kea.FakeCluster;
@@ -17,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,7 +53,15 @@ final class LinkSyncThreadTest {
     FeederChecker current = request -> checker.check(request);
     FeederNameGuard guard = new FeederNameGuard(current, "kea1", "host", System::nanoTime);
     guard.onOpened();
-    thread = new LinkSyncThread(links, new SourceWatcher(current, guard, () -> {}, ids -> {}));
+    thread =
+        new LinkSyncThread(
+            links,
+            new SourceWatcher(
+                current,
+                new FeederLifecycle(servers, FeedOptions.DEFAULT, guard),
+                InstantSource.system(),
+                time -> true,
+                ids -> {}));
   }
 
   @Test

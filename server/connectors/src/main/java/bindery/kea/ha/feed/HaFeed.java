@@ -2,29 +2,28 @@ package bindery.kea.ha.feed;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
-import bindery.base.DaemonThreads;
+import bindery.base.BackgroundRunner;
+import bindery.feeder.AckListener;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.ArrivalDelay;
-import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
-import bindery.feeder.FeederId;
-import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FeederLifecycle;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,45 +50,45 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   // then, but they would be if this process ended.
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-  // Never give up on the cluster, because Kea keeps serving.
-  private static final Duration NO_DEADLINE = Duration.ofDays(3_650);
-
   private final ServerList servers;
   private final HaOptions options;
-  private final FeedOptions feedOptions;
-  private final FeederNameGuard guard;
+  private final FeederLifecycle lifecycle;
   private final GapTracker gaps;
   private final ArrivalDelay arrivalDelay;
   private final CommitWaitPolicy commitWait;
   private final Runnable onRestored;
   private final Consumer<ApiException> onFatalError;
   private final Thread streamThread;
-  private final ScheduledThreadPoolExecutor timer =
-      new ScheduledThreadPoolExecutor(1, new DaemonThreads("kea-ha-timer"));
+  private final BackgroundRunner timer = new BackgroundRunner("kea-ha-timer");
 
-  @GuardedBy("this") private @Nullable FeedStream stream;
+  @GuardedBy("this")
+  private @Nullable FeedStream stream;
 
-  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this") private long generation;
+  @GuardedBy("this")
+  private long generation;
 
-  @GuardedBy("this") private int syncItemsInFlight;
+  @GuardedBy("this")
+  private int syncItemsInFlight;
 
-  @GuardedBy("this") private boolean isLagging;
+  @GuardedBy("this")
+  private boolean isLagging;
 
-  @GuardedBy("this") private long laggingThrough;
+  @GuardedBy("this")
+  private long laggingThrough;
 
-  @GuardedBy("this") private long revision;
+  @GuardedBy("this")
+  private long revision;
 
-  @GuardedBy("this") private boolean closed;
-
-  // Accessed only by the stream thread.
-  private long epoch;
-  private boolean wasOpen; // whether the last stream had a session
+  @GuardedBy("this")
+  private boolean closed;
 
   /**
    * Creates the feed without starting it.
@@ -97,13 +96,13 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
    * @param arrivalDelay the part of the lag that lies before this feed
    * @param onRestored called when the cluster has lost its data, or another feeder may have
    *     overwritten it
-   * @param onFatalError called once if this feeder is refused, or fenced by an older node
+   * @param onFatalError called once if this feeder is refused, is fenced by an older node, or its
+   *     thread dies
    */
   public HaFeed(
       ServerList servers,
       HaOptions options,
-      FeedOptions feedOptions,
-      FeederNameGuard guard,
+      FeederLifecycle lifecycle,
       GapTracker gaps,
       ArrivalDelay arrivalDelay,
       CommitWaitPolicy commitWait,
@@ -111,8 +110,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       Consumer<ApiException> onFatalError) {
     this.servers = servers;
     this.options = options;
-    this.feedOptions = feedOptions.withGiveUpAfter(NO_DEADLINE);
-    this.guard = guard;
+    this.lifecycle = lifecycle;
     this.gaps = gaps;
     this.arrivalDelay = arrivalDelay;
     this.commitWait = commitWait;
@@ -120,7 +118,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     this.onFatalError = onFatalError;
     streamThread = new Thread(this::runStreams, "kea-ha-feed");
     streamThread.setDaemon(true);
-    timer.setRemoveOnCancelPolicy(true);
+    streamThread.setUncaughtExceptionHandler((thread, error) -> onThreadDied(error));
   }
 
   public void start() {
@@ -147,6 +145,10 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   public synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
     PendingItems entry = offer(items, false);
     if (entry == null) {
+      lifecycle
+          .guard()
+          .unfedGrants()
+          .ifPresent(grants -> items.forEach(item -> grants.addLive(item.getExchange())));
       markLagging(
           "cannot queue a lease update because the feed to the cluster is disconnected or full");
       return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
@@ -162,8 +164,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
     } else {
       Future<?> timeout =
-          timer.schedule(
-              () -> expire(limited), options.ackWithin().toMillis(), TimeUnit.MILLISECONDS);
+          timer.schedule("commit-timeout", options.ackWithin(), () -> expire(limited));
       var unused = limited.thenRun(() -> timeout.cancel(false));
     }
     return limited;
@@ -178,19 +179,22 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
+  @GuardedBy("this")
+  private void markUnacknowledged(Duration timeout) {
     markLagging(
         "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
-  @GuardedBy("this") private void markLagging(String reason) {
+  @GuardedBy("this")
+  private void markLagging(String reason) {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
   }
 
-  @GuardedBy("this") private long queueAgeMillis() {
+  @GuardedBy("this")
+  private long queueAgeMillis() {
     return stream == null ? 0 : stream.oldestAgeMillis();
   }
 
@@ -200,7 +204,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this")
+  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -284,7 +289,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this") private void sendProbes() {
+  @GuardedBy("this")
+  private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -296,7 +302,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this")
+  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation");
@@ -337,70 +344,111 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
 
   private void runStreams() {
     try {
-      while (!isClosed()) {
-        try {
-          runStreamOrAwaitName();
-        } catch (ApiException e) {
-          if (e.kind() == ApiException.Kind.FENCED || e.kind() == ApiException.Kind.REFUSED) {
-            onFatalError.accept(e);
-            return;
-          }
-          LOG.warn(
-              "event=kea_feed_broken {}; the feed session to the cluster failed;"
-                  + " reconnecting, and then reconciling with Kea; check the cluster if this"
-                  + " repeats",
-              e.getMessage());
-          if (e.kind() == ApiException.Kind.RESTORED) {
-            onRestored.run();
-          }
-          Thread.sleep(POLL_MILLIS);
-        }
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-  }
-
-  private void runStreamOrAwaitName() throws ApiException, InterruptedException {
-    try {
-      runStream();
+      lifecycle.run(new Sessions(), OptionalLong.empty(), System::currentTimeMillis);
     } catch (ApiException e) {
-      guard.awaitName(e, wasOpen);
-      if (guard.consumeTakeover()) {
-        onRestored.run();
+      onFatalError.accept(e);
+    } catch (IOException e) {
+      onThreadDied(e);
+    } catch (InterruptedException e) {
+      if (!isClosed()) {
+        onThreadDied(e);
       }
     }
   }
 
-  private void runStream() throws ApiException, InterruptedException {
-    wasOpen = false;
-    epoch = gaps.nextEpoch(Math.max(epoch, guard.storedEpoch()));
-    FeederId id = guard.feederId(epoch);
-    long streamGeneration = nextGeneration();
-    try (FeedStream opened =
-        FeedStream.open(servers, id, feedOptions, items -> onCommitted(streamGeneration, items))) {
-      LOG.info(
-          "event=kea_feed_opened opened a feed session as {} on {}", id, servers.currentAddress());
-      wasOpen = true;
-      guard.onOpened();
-      opened.reportLag(arrivalDelay::millis);
-      opened.paceBatches(commitWait::waitsForCommit);
-      synchronized (this) {
-        stream = opened;
-        isLagging = false;
-        // Send first, so that queries get no empty answers while a new source is only partly fed.
-        var unused = offer(List.of(BEGIN_SYNC), false);
-        notifyAll();
-        while (!closed) {
-          opened.throwIfFailed();
-          if (!isLagging && queueAgeMillis() > STALL_TIMEOUT.toMillis()) {
-            markUnacknowledged(STALL_TIMEOUT);
-          }
-          wait(POLL_MILLIS);
-        }
+  // Otherwise the connector would keep acknowledging Kea's updates, and feed none.
+  private void onThreadDied(Throwable error) {
+    onFatalError.accept(
+        new ApiException(
+            ApiException.Kind.OTHER,
+            "internal error in the feeding thread (report a bug): " + error,
+            error));
+    LOG.error(
+        "event=kea_feed_broken the feeding thread has died, so the feeder stops; report a bug",
+        error);
+  }
+
+  /** Makes each session of the lifecycle the stream that updates are submitted to. */
+  private final class Sessions implements FeederLifecycle.Feeder {
+    @Override
+    public boolean isStopping() {
+      return isClosed();
+    }
+
+    @Override
+    public long reserveEpoch(long minimum) {
+      return gaps.nextEpoch(minimum - 1);
+    }
+
+    @Override
+    public AckListener beforeSession(boolean isResuming) {
+      long streamGeneration = nextGeneration();
+      return items -> onCommitted(streamGeneration, items);
+    }
+
+    @Override
+    public void feed(FeedStream opened, boolean isResuming)
+        throws ApiException, InterruptedException {
+      try {
+        runStream(opened);
+      } finally {
+        abandon();
       }
-    } finally {
-      abandon();
+    }
+
+    @Override
+    public void onTakeover(Optional<Instant> missingSince) {
+      gaps.onTakeover(missingSince);
+      onRestored.run();
+    }
+
+    @Override
+    public void onItemsLost(ApiException reason) {
+      logBroken(reason);
+      onRestored.run();
+    }
+
+    // Never give up on the cluster, because Kea keeps serving.
+    @Override
+    public void onFailure(ApiException failure) throws InterruptedException {
+      logBroken(failure);
+      Thread.sleep(POLL_MILLIS);
+    }
+
+    @Override
+    public void onEpochRaised(FeederLifecycle.EpochConflict reason, ApiException refusal) {
+      LOG.info("event=kea_epoch_raised {}; using a higher epoch", reason.description());
+    }
+
+    private static void logBroken(ApiException reason) {
+      LOG.warn(
+          "event=kea_feed_broken {}; the feed session to the cluster failed;"
+              + " reconnecting, and then reconciling with Kea; check the cluster if this"
+              + " repeats",
+          reason.getMessage());
+    }
+  }
+
+  private void runStream(FeedStream opened) throws ApiException, InterruptedException {
+    LOG.info(
+        "event=kea_feed_opened opened a feed session as {} on {}",
+        opened.feeder(),
+        servers.currentAddress());
+    opened.reportLag(arrivalDelay::millis);
+    opened.paceBatches(commitWait::waitsForCommit);
+    synchronized (this) {
+      stream = opened;
+      isLagging = false;
+      // Send first, so that queries get no empty answers while a new source is only partly fed.
+      var unused = offer(List.of(BEGIN_SYNC), false);
+      notifyAll();
+      while (!closed) {
+        opened.throwIfFailed();
+        if (!isLagging && queueAgeMillis() > STALL_TIMEOUT.toMillis()) {
+          markUnacknowledged(STALL_TIMEOUT);
+        }
+        wait(POLL_MILLIS);
+      }
     }
   }
 
@@ -451,6 +499,6 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       Thread.currentThread().interrupt();
     }
     streamThread.interrupt();
-    timer.shutdownNow();
+    timer.close();
   }
 }

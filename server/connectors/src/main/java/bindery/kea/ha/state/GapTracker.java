@@ -40,9 +40,14 @@ public final class GapTracker implements AutoCloseable {
   private final HaMetrics metrics;
   private final AsyncFileWriter writer;
 
-  @GuardedBy("this") private @Nullable Gap current;
+  @GuardedBy("this")
+  private @Nullable Gap current;
 
-  @GuardedBy("this") private long causeCount;
+  @GuardedBy("this")
+  private long causeCount;
+
+  @GuardedBy("this")
+  private boolean isInherited; // whether an earlier run opened the current gap
 
   private volatile long lastLossNanos;
 
@@ -63,6 +68,7 @@ public final class GapTracker implements AutoCloseable {
     writer = new AsyncFileWriter("kea-gaps", scheduler);
     if (Files.exists(file)) {
       current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+      isInherited = true;
       LOG.warn(
           "event=kea_gap_open lease updates from Kea may be missing since {}: {}; the"
               + " previous run of this feeder left this gap open, and the next complete"
@@ -150,6 +156,22 @@ public final class GapTracker implements AutoCloseable {
     writer.submit(() -> writeFile(opened));
   }
 
+  /**
+   * Moves the start of the open gap to Kea's first unfed grant, or else to the present. Until then,
+   * this feeder only waited for its name and missed nothing. The gap of an earlier run stays,
+   * because that run's grants are unknown.
+   */
+  public synchronized void onTakeover(Optional<Instant> firstUnfedGrant) {
+    if (current != null && !isInherited) {
+      Gap moved =
+          new Gap(
+              firstUnfedGrant.orElseGet(scheduler::instant),
+              "this feeder has taken over from another program with its name");
+      current = moved;
+      writer.submit(() -> writeFile(moved));
+    }
+  }
+
   private void writeFile(Gap opened) {
     try {
       DurableFiles.write(file, "since " + opened.since() + "\nreason " + opened.reason() + "\n");
@@ -229,6 +251,7 @@ public final class GapTracker implements AutoCloseable {
       return;
     }
     current = null;
+    isInherited = false;
     writer.submit(this::deleteFile);
     LOG.info(
         "event=kea_gap_closed reconciliation with Kea repaired the gap that was open since {}: {}",

@@ -1,0 +1,232 @@
+package bindery.feeder;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ApiException.Kind;
+import bindery.apiclient.ServerList;
+import bindery.v1.CheckFeederResponse;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the sessions of a long-running feeder, one after another. It chooses their epochs, waits
+ * through any cluster outage and while another program uses the feeder's name, and starts over
+ * after a takeover or a restore of the cluster. A {@link Feeder} supplies the updates.
+ *
+ * <p>One thread calls {@link #run}, and all methods of the feeder run on that thread.
+ */
+public final class FeederLifecycle {
+  /** Effectively forever, but still representable in nanoseconds. */
+  private static final Duration NO_DEADLINE = Duration.ofDays(36_500);
+
+  /** The part of a long-running feeder that depends on its DHCPv6 server. */
+  public interface Feeder {
+    /** Returns true once {@link #run} should return. */
+    boolean isStopping();
+
+    /**
+     * Prepares a session, and returns the listener for its acknowledgements.
+     *
+     * @param isResuming whether it continues the epoch that was passed to {@link #run}
+     */
+    AckListener beforeSession(boolean isResuming);
+
+    /**
+     * Feeds until the feeder stops or the stream fails. Unless it is resuming, it must begin with a
+     * resync. If it returns earlier, a session with a new epoch follows.
+     */
+    void feed(FeedStream stream, boolean isResuming)
+        throws ApiException, InterruptedException, IOException;
+
+    /**
+     * Prepares to replace what another program has written under the feeder's name, such as links.
+     *
+     * @param missingSince if present, the next session must report it in an {@code Alive}
+     */
+    void onTakeover(Optional<Instant> missingSince);
+
+    /** Prepares to write everything again, because the cluster was restored or lost the source. */
+    void onItemsLost(ApiException reason);
+
+    /** Handles a failure without a known remedy. Unless it throws, a new session follows. */
+    default void onFailure(ApiException failure) throws ApiException, InterruptedException {
+      throw failure;
+    }
+
+    /** Tells the operator why the feeder skips to a higher epoch. */
+    void onEpochRaised(EpochConflict reason, ApiException refusal);
+
+    /** Returns the epoch of a new session, at least the given one. It may store it. */
+    default long reserveEpoch(long minimum) {
+      return minimum;
+    }
+
+    /** Called before each wait for the cluster or the name. An interrupt ends such a wait. */
+    default void beginWaiting() throws InterruptedException {}
+
+    default void endWaiting() {}
+  }
+
+  /** Explains why the cluster has a higher epoch, although no rival is running. */
+  public enum EpochConflict {
+    CLOCK_SET_BACK("the clock was set back since this feeder's last start"),
+    CLOCK_WAS_BEHIND("the clock was behind when this feeder started"),
+    NAME_WAS_USED("another program has used this feeder name since the position was saved");
+
+    private final String description;
+
+    EpochConflict(String description) {
+      this.description = description;
+    }
+
+    public String description() {
+      return description;
+    }
+  }
+
+  private final ServerList servers;
+  private final FeedOptions options;
+  private final FeederNameGuard guard;
+  private volatile @Nullable FeedStream stream;
+
+  // Accessed only by the running thread.
+  private long epoch;
+  private boolean wasOpen; // whether the last attempt had a session
+
+  /**
+   * Creates the lifecycle without opening a session.
+   *
+   * @param servers the nodes to feed; the caller closes them
+   */
+  public FeederLifecycle(ServerList servers, FeedOptions options, FeederNameGuard guard) {
+    this.servers = servers;
+    this.options = options.asService().withGiveUpAfter(NO_DEADLINE);
+    this.guard = guard;
+  }
+
+  public FeederNameGuard guard() {
+    return guard;
+  }
+
+  /**
+   * Runs sessions until the feeder stops.
+   *
+   * @param savedEpoch the epoch to resume; empty to start over
+   * @param clock the time that epochs come from, in milliseconds since 1970
+   * @throws ApiException {@code FENCED} if another program feeds under this name and the node is
+   *     too old to say for how long, {@code REFUSED} if the cluster refuses this feeder, or what
+   *     {@link Feeder#onFailure} throws
+   */
+  public void run(Feeder feeder, OptionalLong savedEpoch, LongSupplier clock)
+      throws ApiException, InterruptedException, IOException {
+    epoch = savedEpoch.orElse(0);
+    boolean isResuming = savedEpoch.isPresent();
+    while (!feeder.isStopping()) {
+      Optional<FeederNameGuard.Takeover> takeover = guard.consumeTakeover();
+      if (takeover.isPresent()) {
+        feeder.onTakeover(takeover.get().missingSince());
+        epoch = Math.max(epoch, guard.storedEpoch());
+        isResuming = false;
+      }
+      if (!isResuming) {
+        epoch = feeder.reserveEpoch(Math.max(clock.getAsLong(), epoch + 1));
+      }
+      long startNanos = System.nanoTime();
+      try {
+        runSession(feeder, isResuming);
+        isResuming = false;
+      } catch (ApiException e) {
+        if (!wasOpen && SessionErrors.isNameInUse(e)) {
+          // The position stays valid if that session was this feeder's, before a crash.
+          awaitName(feeder, e);
+        } else {
+          long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+          recover(feeder, e, findConflict(e, isResuming, clock.getAsLong(), elapsedMillis));
+          isResuming = false;
+        }
+      }
+    }
+  }
+
+  private void runSession(Feeder feeder, boolean isResuming)
+      throws ApiException, InterruptedException, IOException {
+    wasOpen = false;
+    try (FeedStream opened = open(feeder, feeder.beforeSession(isResuming))) {
+      wasOpen = true;
+      guard.onOpened();
+      stream = opened;
+      feeder.feed(opened, isResuming);
+    } finally {
+      stream = null;
+    }
+  }
+
+  private FeedStream open(Feeder feeder, AckListener listener)
+      throws ApiException, InterruptedException {
+    feeder.beginWaiting();
+    try {
+      return FeedStream.open(servers, guard.feederId(epoch), options, listener);
+    } finally {
+      feeder.endWaiting();
+    }
+  }
+
+  private Optional<EpochConflict> findConflict(
+      ApiException failure, boolean isResuming, long nowMillis, long elapsedMillis) {
+    if (wasOpen || failure.kind() != Kind.FENCED) {
+      return Optional.empty();
+    }
+    long heldEpoch = SessionErrors.heldEpoch(failure);
+    if (heldEpoch > nowMillis) {
+      return Optional.of(EpochConflict.CLOCK_SET_BACK);
+    }
+    if (isResuming) {
+      return Optional.of(EpochConflict.NAME_WAS_USED); // that program may have exited long ago
+    }
+    // The clock may have been corrected while the feeder waited for the cluster.
+    return heldEpoch > epoch && heldEpoch < nowMillis - elapsedMillis
+        ? Optional.of(EpochConflict.CLOCK_WAS_BEHIND)
+        : Optional.empty();
+  }
+
+  private void recover(Feeder feeder, ApiException failure, Optional<EpochConflict> conflict)
+      throws ApiException, InterruptedException {
+    if (conflict.isPresent()) {
+      feeder.onEpochRaised(conflict.get(), failure);
+      epoch = Math.max(epoch, SessionErrors.heldEpoch(failure));
+      return;
+    }
+    switch (failure.kind()) {
+      case RESTORED -> feeder.onItemsLost(failure);
+      case FENCED -> {
+        awaitName(feeder, failure);
+        epoch = Math.max(epoch, guard.storedEpoch());
+      }
+      case REFUSED -> throw failure;
+      default -> feeder.onFailure(failure);
+    }
+  }
+
+  private void awaitName(Feeder feeder, ApiException failure)
+      throws ApiException, InterruptedException {
+    feeder.beginWaiting();
+    try {
+      guard.awaitName(failure, wasOpen);
+    } finally {
+      feeder.endWaiting();
+    }
+  }
+
+  /** Ends the session if a check shows that another program has displaced it. Thread-safe. */
+  void onChecked(CheckFeederResponse latest) {
+    FeedStream current = stream;
+    if (current != null) {
+      current.failIfDisplaced(latest);
+    }
+  }
+}
