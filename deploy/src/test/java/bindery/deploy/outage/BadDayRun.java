@@ -218,6 +218,7 @@ final class BadDayRun {
   }
 
   private void moveKea() throws IOException {
+    pass(STEP); // no server runs, so the grants of the two hosts are not in the same second
     hosts.set(0, spare.replace(primary()));
     judge.redirectProxy(primary());
     judge.awaitDelivery();
