@@ -7,6 +7,7 @@ import bindery.feeder.FilePosition;
 import bindery.feeder.tail.GapException;
 import bindery.feeder.tail.IdentifiedFile;
 import bindery.feeder.tail.LeaseJournal;
+import bindery.feeder.tail.OverwriteDetector;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * {@code FILE~}. The tail checks for a new file before it reads the open one to its end, because
  * only then has dhcpd stopped writing to it. The new file is accepted as the successor if the
  * previous one is now {@code FILE~}; anything else is a gap. It is read from the start, which
- * repeats known leases.
+ * repeats known leases. A file that is truncated or overwritten in place is also a gap.
  *
  * <p>Holds one declaration and two open files. Not thread-safe; the caller closes it.
  */
@@ -108,9 +109,9 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
       return;
     }
     lastPollNanos = now;
-    if (current.channel.size() < current.offset) {
-      throw new GapException(
-          base + ": the file was truncated after it was read (expected dhcpd to only append)");
+    Optional<String> modification = current.detectModification();
+    if (modification.isPresent()) {
+      throw new GapException(base + ": " + modification.get() + " (expected dhcpd to only append)");
     }
     OpenFile last = next == null ? current : next;
     Optional<FileIdentity> identityAtPath = FileIdentity.find(base);
@@ -187,6 +188,8 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     private final FileChannel channel;
     private final FileIdentity identity;
     private final DeclarationConverter converter;
+    private final OverwriteDetector overwrites;
+    private OverwriteDetector.@Nullable Entry lastDeclaration; // also one that has no lease
     private long offset; // after the last complete declaration and trailing whitespace
     private long line = 1;
     private long whitespaceEnd; // end of the whitespace after the offset
@@ -199,6 +202,7 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
       this.channel = channel;
       this.identity = identity;
       converter = new DeclarationConverter(path.toString());
+      overwrites = new OverwriteDetector(channel);
     }
 
     static OpenFile open(Path path) throws IOException {
@@ -238,6 +242,12 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
         }
         offset = tokenizer.offset();
         line = tokenizer.line();
+        lastDeclaration =
+            new OverwriteDetector.Entry(
+                offset,
+                declaration.lastLine(),
+                tokenizer.bytesSinceMark(),
+                tokenizer.crcSinceMark());
         if (entry != null) {
           position =
               new FilePosition(
@@ -249,6 +259,22 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
           return entry;
         }
       }
+    }
+
+    /** Returns how the file was truncated or overwritten, or empty if it has only grown. */
+    Optional<String> detectModification() throws IOException {
+      if (channel.size() < offset) {
+        return Optional.of("the file was truncated after it was read");
+      }
+      if (lastDeclaration == null) {
+        return Optional.empty();
+      }
+      return overwrites
+          .findChanged(lastDeclaration)
+          .map(
+              changed ->
+                  "the declaration that ends on line %s has changed since it was read"
+                      .formatted(changed.line()));
     }
 
     void close() throws IOException {

@@ -153,6 +153,43 @@ final class DhcpdLeaseTailTest {
   }
 
   @Test
+  void next_fileOverwrittenByALongerOne_isAGap() throws Exception {
+    append(lease(1));
+    DhcpdLeaseTail tail = open();
+    read(tail);
+    Files.writeString(base, HEAD + lease(2) + lease(3));
+
+    assertThatThrownBy(() -> read(tail))
+        .isInstanceOf(GapException.class)
+        .hasMessageContaining("line 12 has changed since it was read");
+  }
+
+  @Test
+  void next_fileOverwrittenAndReadOnBetweenTwoPolls_isAGap() throws Exception {
+    append(lease(1));
+    DhcpdLeaseTail tail = open();
+    read(tail);
+    read(tail);
+    Files.writeString(base, HEAD + lease(2) + lease(3));
+    assertThat(tail.next()).isNotNull();
+
+    assertThatThrownBy(() -> read(tail)).isInstanceOf(GapException.class);
+  }
+
+  @Test
+  void next_pollAfterEachDeclarationOfAFileWithoutHeader_findsNoGap() throws Exception {
+    int count = 1_000; // several buffers of the tokenizer
+    Files.writeString(base, (lease(1) + lease(2).replace("  }\n", "")).repeat(count) + lease(3));
+    DhcpdLeaseTail tail = open();
+
+    for (int entry = 0; entry <= 2 * count; entry++) {
+      nanos += INTERVAL.toNanos();
+      assertThat(tail.next()).isNotNull();
+    }
+    assertThat(read(tail)).isEmpty();
+  }
+
+  @Test
   void resume_inCurrentOrBackupFile_continues() throws Exception {
     append(lease(1));
     DhcpdLeaseTail tail = open();

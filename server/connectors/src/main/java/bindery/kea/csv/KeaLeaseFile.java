@@ -11,6 +11,7 @@ import bindery.feeder.FilePosition;
 import bindery.feeder.LineReader;
 import bindery.feeder.tail.FileSignature;
 import bindery.feeder.tail.IdentifiedFile;
+import bindery.feeder.tail.OverwriteDetector;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
@@ -23,7 +24,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,14 +32,13 @@ import org.jspecify.annotations.Nullable;
  * order, except for the {@link SortedRows} at the start. Not thread-safe; the caller closes it.
  */
 final class KeaLeaseFile implements Closeable {
-  private static final int CHUNK_BYTES = 64 << 10;
-
   private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
   private static final String HEADER_START = "address,duid,";
 
   private final String name;
   private final FileChannel channel;
   private final FileIdentity identity;
+  private final OverwriteDetector overwrites;
   private final long sizeAtOpen;
   private final int sortBufferBytes;
   private final RewrittenRows rewritten = new RewrittenRows();
@@ -48,7 +47,6 @@ final class KeaLeaseFile implements Closeable {
   private @Nullable SortedRows sorted; // null unless some of them are unread
   private volatile long bytesRead;
   private long startOffset; // offset at which reading started
-  private long verifiedSize;
   private @Nullable LeaseFileColumns columns; // null until the header is read
   private @Nullable FilePosition position; // null until all rows up to one are read
 
@@ -60,6 +58,7 @@ final class KeaLeaseFile implements Closeable {
     name = path.toString();
     channel = opened.channel();
     identity = opened.identity();
+    overwrites = new OverwriteDetector(channel);
     sizeAtOpen = channel.size();
     this.sortBufferBytes = sortBufferBytes;
     lines = new LineReader(Channels.newInputStream(channel));
@@ -332,7 +331,7 @@ final class KeaLeaseFile implements Closeable {
    * @throws KeaFormatException if this is not a DHCPv6 lease file
    */
   boolean resumeFrom(FilePosition from) throws IOException, KeaFormatException {
-    if (!readHeader() || !hasRowAt(from)) {
+    if (!readHeader() || !overwrites.contains(OverwriteDetector.Entry.before(from))) {
       return false;
     }
     isScanned = true;
@@ -353,21 +352,6 @@ final class KeaLeaseFile implements Closeable {
     lines = new LineReader(Channels.newInputStream(channel), offset, linesBefore);
   }
 
-  private boolean hasRowAt(FilePosition rowEnd) throws IOException {
-    CRC32 crc = new CRC32();
-    ByteBuffer chunk = ByteBuffer.allocate(CHUNK_BYTES);
-    long readOffset = rowEnd.offset() - rowEnd.rowBytes();
-    while (readOffset < rowEnd.offset()) {
-      chunk.clear().limit((int) Math.min(CHUNK_BYTES, rowEnd.offset() - readOffset));
-      if (channel.read(chunk, readOffset) <= 0) {
-        return false;
-      }
-      readOffset += chunk.position();
-      crc.update(chunk.flip());
-    }
-    return (int) crc.getValue() == rowEnd.rowCrc();
-  }
-
   /** Returns a message if the file was truncated or rewritten, or empty if it has only grown. */
   Optional<String> detectModification() throws IOException {
     long size = channel.size();
@@ -381,18 +365,15 @@ final class KeaLeaseFile implements Closeable {
               + consumed
               + " already read)");
     }
-    FilePosition last = position;
-    if (size != verifiedSize && last != null) {
-      if (!hasRowAt(last)) {
-        return Optional.of(
-            name
-                + ": line "
-                + last.line()
-                + " has changed since it was read (expected Kea to only append rows)");
-      }
-      verifiedSize = size;
+    if (position == null) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    return overwrites
+        .findChanged(OverwriteDetector.Entry.before(position))
+        .map(
+            row ->
+                "%s: line %s has changed since it was read (expected Kea to only append rows)"
+                    .formatted(name, row.line()));
   }
 
   @Override

@@ -294,6 +294,21 @@ final class KeaLeaseTailTest {
   }
 
   @Test
+  void next_fileOverwrittenAndReadOnBetweenTwoPolls_isAGap() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    KeaLeaseTail tail = openTail();
+    read(tail);
+    readLater(tail);
+    kea.createBase();
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT), KeaLeaseFileSimulator.grantRow(3, CLTT));
+    assertThat(read(tail)).containsExactly(3);
+
+    assertThatThrownBy(() -> readLater(tail))
+        .isInstanceOf(GapException.class)
+        .hasMessageContaining("line 2 has changed since it was read");
+  }
+
+  @Test
   void next_oldFileEndsInPartialRow_reportsItOnce() throws Exception {
     KeaLeaseTail tail = openTail();
     kea.write("2001:db8:1::1,00:03");
