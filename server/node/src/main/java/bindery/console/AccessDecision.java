@@ -1,5 +1,6 @@
 package bindery.console;
 
+import bindery.model.VisibleText;
 import bindery.tls.CertificatePrincipal;
 import java.util.Optional;
 
@@ -28,8 +29,8 @@ public record AccessDecision(
     return denial.isEmpty();
   }
 
-  /** Returns a status or log message as this sender may see it. */
+  /** Returns a status or log message as this sender may see it, with control characters escaped. */
   public String filter(String message) {
-    return isAllowed() ? message : LeaseDataMask.apply(message);
+    return VisibleText.of(isAllowed() ? message : LeaseDataMask.apply(message));
   }
 }

@@ -41,6 +41,7 @@ final class AdminHttpRoutes implements PageProvider {
       case "/queryz" ->
           readiness
               .queryObstacle(request.query().equals("quorum"))
+              .map(reason -> access.check(request).filter(reason))
               .map(
                   reason ->
                       PageResponse.text(

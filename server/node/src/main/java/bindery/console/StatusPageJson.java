@@ -7,6 +7,7 @@ import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;
 import bindery.model.HostPort;
+import bindery.model.VisibleText;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
@@ -81,7 +82,7 @@ public final class StatusPageJson {
     putChecks(root, access);
     root.put("cluster", status.getCluster()).put("revision", status.getRevision());
     root.put("cluster_state", label(status.getClusterStatus().getState()))
-        .put("cluster_state_reason", status.getClusterStatus().getReason());
+        .put("cluster_state_reason", access.filter(status.getClusterStatus().getReason()));
     putMembers(root, status);
     putSources(root, status, access);
     Optional<BindingCensus> counted = census.get();
@@ -93,7 +94,8 @@ public final class StatusPageJson {
     putAnswers(root, bindingCensus, access);
     putEvents(root, access);
     putPlots(root);
-    return root.toString();
+    // JSON escaping leaves some characters that terminals interpret.
+    return VisibleText.of(root.toString());
   }
 
   private void putChecks(ObjectNode root, AccessDecision access) {

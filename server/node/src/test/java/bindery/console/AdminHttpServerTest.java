@@ -20,6 +20,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the health, metrics and status endpoints over real sockets. */
 final class AdminHttpServerTest {
@@ -106,6 +108,27 @@ final class AdminHttpServerTest {
     assertThat(send("GET /readyz HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n\r\n"))
         .startsWith("HTTP/1.1 200")
         .endsWith("feed warning: such as [hidden]\n");
+  }
+
+  @ParameterizedTest
+  @EnumSource(CheckType.class)
+  void readyz_throughAProxy_hidesLeaseDataInEveryCheck(CheckType type) throws IOException {
+    readiness.advisoryChecks.add(
+        HealthCheck.warning(type, "corrupt row of 0003000102005e400001; restart node n1"));
+
+    assertThat(send("GET /readyz HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n\r\n"))
+        .endsWith(type.label() + " warning: corrupt row of [hidden]; restart node n1\n");
+  }
+
+  @Test
+  void readyzAndQueryz_failedCheck_hideLeaseDataAndEscapeControlCharacters() throws IOException {
+    readiness.readinessChecks.add(HealthCheck.failed(CheckType.START, "at fe80::1\nready \u009b"));
+
+    for (String path : List.of("/readyz", "/queryz")) {
+      assertThat(get(path)).endsWith(": at fe80::1\\nready \\u009b\n");
+      assertThat(send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\nVia: 1.1 proxy\r\n\r\n"))
+          .endsWith(": at [hidden]\\nready [hidden]\n");
+    }
   }
 
   @Test

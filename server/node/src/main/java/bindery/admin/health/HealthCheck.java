@@ -72,11 +72,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     problems = List.copyOf(problems);
   }
 
-  /** Returns this check with a filter applied to the texts that may name leases or requestors. */
+  /** Returns this check with a filter applied to its text and the cause of each problem. */
   public HealthCheck filtered(UnaryOperator<String> filter) {
-    if (type != CheckType.FEED && type != CheckType.CONFIG && type != CheckType.REQUESTORS) {
-      return this;
-    }
     return new HealthCheck(
         type,
         verdict,
