@@ -12,8 +12,10 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -44,6 +46,8 @@ import org.slf4j.LoggerFactory;
 public final class DataDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final int DIRECTORY_ID_BYTES = 16;
+  private static final Set<PosixFilePermission> OWNER_ONLY =
+      PosixFilePermissions.fromString("rwx------");
 
   // File locks belong to the process: a second lock would be granted, and closing any other handle
   // of the file would release the first. So locked directories are also tracked here.
@@ -135,7 +139,20 @@ public final class DataDirectory implements AutoCloseable {
 
   private static void restrictPermissions(Path root) {
     try {
-      Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));
+      try {
+        Files.setPosixFilePermissions(root, OWNER_ONLY);
+      } catch (FileSystemException e) {
+        // Only the owner can change the mode, and a Kubernetes volume belongs to root. The leases
+        // are still private if their directories are, and nobody else can replace those.
+        if (Files.getPosixFilePermissions(root).contains(PosixFilePermission.OTHERS_WRITE)) {
+          throw e;
+        }
+        for (Path directory : List.of(root.resolve("raft"), root.resolve("store"))) {
+          if (Files.exists(directory)) { // otherwise it is created with this mode
+            Files.setPosixFilePermissions(directory, OWNER_ONLY);
+          }
+        }
+      }
     } catch (IOException | UnsupportedOperationException e) {
       LOG.warn(
           "event=data-folder-open cannot restrict the permissions of the data directory {}"
