@@ -25,6 +25,12 @@ final class InstallLong {
   }
 
   @Test
+  void nodeService_stormOfQueries_losesNoJournalLine(@TempDir Path directory) throws Exception {
+    NamespaceRunner.run(
+        JournalRun.class, MINUTES_MAX, directory.toString(), System.getProperty("bindery.debs"));
+  }
+
+  @Test
   void pilotPage_fromTheDebianPackage_answersOneRouterAndMovesToACluster(@TempDir Path directory)
       throws Exception {
     NamespaceRunner.run(
