@@ -4,13 +4,18 @@
 route:
   receiver: bindery-warning
   group_by: [ cluster, alertname ]
-  # A symptom can fire before its cause, so it waits for the alert that may inhibit it.
-  group_wait: 2m
+  # These routes match only Bindery's alerts and inherit no grouping, so they also work in your own file.
   routes:
-    - matchers: [ 'severity="critical"' ]
+    - matchers: [ 'alertname=~"Bindery.+"', 'severity="critical"' ]
       receiver: bindery-critical
+      group_by: [ cluster, alertname ]
+      # A symptom can fire before its cause, so it waits for the alert that may inhibit it.
       group_wait: 30s
-    - matchers: [ 'severity="info"' ]
+    - matchers: [ 'alertname=~"Bindery.+"', 'severity="warning"' ]
+      receiver: bindery-warning
+      group_by: [ cluster, alertname ]
+      group_wait: 2m
+    - matchers: [ 'alertname=~"Bindery.+"', 'severity="info"' ]
       receiver: bindery-nobody
 
 receivers:

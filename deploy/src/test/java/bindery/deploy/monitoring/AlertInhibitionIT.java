@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Sends the alerts of each failure to a real Alertmanager with the packaged configuration. Each
@@ -30,7 +32,14 @@ final class AlertInhibitionIT {
   static void start(@TempDir Path directory) throws Exception {
     Path etc = PackagedProgram.unpack(directory).home().resolve("etc/prometheus");
     rules = Files.readString(etc.resolve("alerts.yaml"));
-    alertmanager = new AlertmanagerProcess(directory, etc.resolve("alertmanager.yaml"));
+    // The default receiver is the operator's, as in a file that already has other alerts.
+    String merged =
+        Files.readString(etc.resolve("alertmanager.yaml"))
+            .replace("\nroute:\n  receiver: bindery-warning\n", "\nroute:\n  receiver: own\n")
+            .replace("\nreceivers:\n", "\nreceivers:\n  - name: own\n");
+    alertmanager =
+        new AlertmanagerProcess(
+            directory, Files.writeString(directory.resolve("alertmanager.yml"), merged));
   }
 
   @AfterAll
@@ -70,6 +79,15 @@ final class AlertInhibitionIT {
     alertmanager.awaitUninhibited(
         failure,
         words(expected).map(alert -> "Bindery" + alert.replace(":", " to bindery-")).toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"critical", "warning", "info"})
+  void alertOfAnotherService_goesToTheDefaultReceiver(String severity) throws IOException {
+    alertmanager.fire(
+        List.of(Map.of("cluster", severity, "alertname", "BgpDown", "severity", severity)));
+
+    alertmanager.awaitUninhibited(severity, List.of("BgpDown to own"));
   }
 
   private static Stream<String> words(String text) {
