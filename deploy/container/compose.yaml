@@ -26,19 +26,21 @@ x-environment: &environment
   BINDERY_RAFT_LISTEN: "[::]:5471"
   BINDERY_API_LISTEN: "[::]:5470"
   BINDERY_LEASEQUERY_TLS_LISTEN: "[::]:5473"
-  # Addresses that may send leasequeries; add your relays. Queries from the host arrive from the network defined below.
+  # Addresses that may send leasequeries. Queries from the host arrive from the network defined below.
   BINDERY_LEASEQUERY_REQUESTORS: "::1,127.0.0.1,172.29.47.0/24"
   BINDERY_TLS_CA: /etc/bindery/tls/ca.crt
   BINDERY_TLS_CERT: /etc/bindery/tls/node.crt
   BINDERY_TLS_KEY: /etc/bindery/tls/node.key
   BINDERY_TLS_CRL: /etc/bindery/tls/ca.crl
 
+# The ports are published only on loopback. On other addresses, Docker's proxy would forward IPv6 connections
+# from the network's gateway address, so the nodes would answer any remote host.
 services:
   n1:
     <<: *node
     hostname: n1
     environment: { <<: *environment, BINDERY_NODE: n1 }
-    ports: [ "15471:547", "15472:5470", "15475:5473" ]
+    ports: [ "127.0.0.1:15471:547", "127.0.0.1:15472:5470", "127.0.0.1:15475:5473" ]
     volumes:
       - n1:/var/lib/bindery
       - ./tls/ca.crt:/etc/bindery/tls/ca.crt:ro
@@ -49,7 +51,7 @@ services:
     <<: *node
     hostname: n2
     environment: { <<: *environment, BINDERY_NODE: n2 }
-    ports: [ "15481:547", "15482:5470", "15485:5473" ]
+    ports: [ "127.0.0.1:15481:547", "127.0.0.1:15482:5470", "127.0.0.1:15485:5473" ]
     volumes:
       - n2:/var/lib/bindery
       - ./tls/ca.crt:/etc/bindery/tls/ca.crt:ro
@@ -60,7 +62,7 @@ services:
     <<: *node
     hostname: n3
     environment: { <<: *environment, BINDERY_NODE: n3 }
-    ports: [ "15491:547", "15492:5470", "15495:5473" ]
+    ports: [ "127.0.0.1:15491:547", "127.0.0.1:15492:5470", "127.0.0.1:15495:5473" ]
     volumes:
       - n3:/var/lib/bindery
       - ./tls/ca.crt:/etc/bindery/tls/ca.crt:ro

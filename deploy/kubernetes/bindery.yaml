@@ -70,9 +70,10 @@ spec:
   replicas: 3
   # Start all pods at once: a pod is not ready until there is a quorum.
   podManagementPolicy: Parallel
-  updateStrategy: { type: RollingUpdate }
-  # A rolling update waits until a pod has been ready this long before it restarts the next one.
-  minReadySeconds: 15
+  # With Parallel, a rolling update deletes a pod even while another one is down, which loses the quorum.
+  # Evict the pods instead, because an eviction obeys the disruption budget (see docs/containers.md).
+  # The null removes settings of an earlier rolling update, which are invalid with OnDelete.
+  updateStrategy: { type: OnDelete, rollingUpdate: null }
   persistentVolumeClaimRetentionPolicy: { whenDeleted: Retain, whenScaled: Retain }
   selector:
     matchLabels: { app.kubernetes.io/name: bindery }

@@ -155,6 +155,44 @@ final class ContainerFilesIT {
   }
 
   @Test
+  void compose_ports_arePublishedOnlyOnLoopback() {
+    for (JsonNode service : compose.get("services")) {
+      assertThat(mapToSet(service.get("ports"), JsonNode::asText))
+          .isNotEmpty()
+          .allMatch(port -> port.startsWith("127.0.0.1:"));
+    }
+  }
+
+  @Test
+  void kubernetes_update_leavesRestartsToTheDisruptionBudget() {
+    assertThat(objectOfKind("StatefulSet").at("/spec/updateStrategy/type").asText())
+        .isEqualTo("OnDelete");
+    JsonNode budget = objectOfKind("PodDisruptionBudget").get("spec");
+    assertThat(budget.get("maxUnavailable").asInt()).isEqualTo(1);
+    assertThat(budget.get("selector")).isEqualTo(objectOfKind("StatefulSet").at("/spec/selector"));
+  }
+
+  // Kubernetes refuses a change of these fields, and pods with another data path would start empty.
+  @Test
+  void kubernetes_immutableFieldsAndDataPath_areAsReleased() throws IOException {
+    String released =
+        """
+        serviceName: bindery
+        podManagementPolicy: Parallel
+        selector: { matchLabels: { app.kubernetes.io/name: bindery } }
+        volumeClaimTemplates:
+          - metadata: { name: data }
+            spec: { accessModes: [ ReadWriteOnce ], resources: { requests: { storage: 20Gi } } }
+        """;
+    ObjectMapper yaml = new ObjectMapper(new YAMLFactory());
+    assertThat(objectOfKind("StatefulSet").get("spec").properties())
+        .containsAll(yaml.readTree(released).properties());
+    assertThat(container().get("volumeMounts"))
+        .contains(yaml.readTree("{ name: data, mountPath: /var/lib/bindery }"));
+    assertThat(containerfile).contains("ENV BINDERY_DATA=/var/lib/bindery\n");
+  }
+
+  @Test
   void kubernetes_eachPodConfig_isValid() throws Exception {
     JsonNode set = objectOfKind("StatefulSet").get("spec");
     Path config = directory.resolve("bindery.yaml");
