@@ -3,6 +3,7 @@ package bindery.routes;
 import static bindery.wire.MessageBuilder.message;
 import static bindery.wire.MessageBuilder.options;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.cli.StubLeasequeryServer;
 import bindery.client.ClientOptions;
@@ -305,7 +306,77 @@ final class BulkQueryRoundsTest {
                 System::nanoTime)) {
       assertThat(sync.queryOnce().orElseThrow().answeredByFallback()).hasSize(3);
       hasQuorum.set(true);
+      await().pollInSameThread().until(() -> sync.queryOnce().orElseThrow().baseTime().isPresent());
       assertThat(sync.queryOnce().orElseThrow().baseTime()).hasValue(BASE_TIME);
+    }
+  }
+
+  /** Answers like Kea, which sends no base-time and knows neither the uplink nor link b. */
+  private static List<MessageBuilder> onlyLinkA(LeaseQuery query) {
+    return List.of(
+        query.linkAddress().toString().contains(":a:") ? reply(query) : refusal(query, 9));
+  }
+
+  private DelegationSync nodeThenFallback(
+      StubLeasequeryServer node, StubLeasequeryServer fallback) {
+    return new DelegationSync(
+        RouteSamples.options(
+            List.of(node.address(), fallback.address()),
+            new RelayScope(REQUESTOR, List.of(), List.of())),
+        () -> HOST,
+        receiver,
+        System::nanoTime);
+  }
+
+  @Test
+  void rounds_atAFallbackServer_doNotWaitForTheNodes_evenForRefusedLinks()
+      throws IOException, InterruptedException {
+    AtomicBoolean isStalled = new AtomicBoolean();
+    AtomicInteger stalledQueries = new AtomicInteger();
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> {
+          if (!isStalled.get()) {
+            return terminatedByNode(query);
+          }
+          stalledQueries.incrementAndGet();
+          return List.of();
+        };
+    try (StubLeasequeryServer node = StubLeasequeryServer.start(answer);
+        StubLeasequeryServer fallback = StubLeasequeryServer.start(BulkQueryRoundsTest::onlyLinkA);
+        DelegationSync sync = nodeThenFallback(node, fallback)) {
+      assertThat(sync.queryOnce().orElseThrow().answeredByFallback()).hasSize(1);
+      isStalled.set(true);
+
+      for (int i = 0; i < 3; i++) {
+        BulkQueryRounds.Round round = sync.queryOnce().orElseThrow();
+
+        assertThat(stalledQueries).as("only the background check").hasValueLessThan(2);
+        assertThat(round.answeredByFallback()).hasSize(1);
+        // The skipped node may know this link.
+        assertThat(round.failed).containsKey(RouteSamples.link("2001:db8:b::1"));
+      }
+    }
+  }
+
+  @Test
+  void link_unknownToTheFallbackServer_isAnsweredOnceANodeCanRead()
+      throws IOException, InterruptedException {
+    AtomicBoolean canRead = new AtomicBoolean();
+    try (StubLeasequeryServer node =
+            StubLeasequeryServer.start(
+                query ->
+                    canRead.get() && !query.baseTimeRequested()
+                        ? List.of(reply(query))
+                        : terminatedByNode(query));
+        StubLeasequeryServer fallback = StubLeasequeryServer.start(BulkQueryRoundsTest::onlyLinkA);
+        DelegationSync sync = nodeThenFallback(node, fallback)) {
+      assertThat(sync.queryOnce().orElseThrow().answered).hasSize(1);
+      canRead.set(true);
+
+      QuerySubject link = RouteSamples.link("2001:db8:b::1");
+      await()
+          .pollInSameThread()
+          .until(() -> sync.queryOnce().orElseThrow().answered.containsKey(link));
     }
   }
 
@@ -358,8 +429,7 @@ final class BulkQueryRoundsTest {
       for (int i = 0; i < 12; i++) {
         assertThat(
                 bulk.poll(
-                        Set.of(RouteSamples.link("2001:db8:a::1")),
-                        (subject, data, isFromCluster) -> {})
+                        Set.of(RouteSamples.link("2001:db8:a::1")), (subject, data, fallback) -> {})
                     .answered)
             .hasSize(1);
       }

@@ -2,16 +2,14 @@ package bindery.routes;
 
 import bindery.client.AnswerReceiver;
 import bindery.client.ClientOptions;
-import bindery.client.ExchangeObserver;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.client.Requestor;
-import bindery.client.RetryOptions;
+import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.StatusCode;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +21,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,12 +42,8 @@ final class BulkQueryRounds implements AutoCloseable {
   // after a query that it terminates, so batches start again with one query after a failure.
   private static final int BATCH_GROWTH = 32;
 
-  // The caller schedules retries.
-  private static final RetryOptions NO_RETRY =
-      new RetryOptions(1, Duration.ofMillis(1), Duration.ofMillis(1));
-
   private final NodeDetector nodes = new NodeDetector();
-  private final Requestor requestor;
+  private final ServerSelector selector;
   private final RelayScope scope;
 
   // The last poll, if the next one may request only the changes since then.
@@ -57,15 +51,13 @@ final class BulkQueryRounds implements AutoCloseable {
   private int partialPolls;
 
   BulkQueryRounds(List<HostPort> servers, ClientOptions options, RelayScope scope) {
-    requestor =
-        new Requestor(
-            servers, options.withOutstandingMax(1), NO_RETRY, ExchangeObserver.NONE, nodes);
+    selector = new ServerSelector(servers, options, nodes);
     this.scope = scope;
   }
 
   /** Receives the bindings of a round. */
   interface BindingReceiver {
-    void accept(QuerySubject subject, ClientData data, boolean isFromCluster);
+    void accept(QuerySubject subject, ClientData data, Optional<Duid> fallback);
   }
 
   static final class Round {
@@ -87,11 +79,17 @@ final class BulkQueryRounds implements AutoCloseable {
     /** The subjects that a node answered only when no base-time was requested. */
     final Set<QuerySubject> withoutBaseTime = new HashSet<>();
 
+    /** True if the round found a fallback server, and later rounds skip the servers before it. */
+    boolean hasFoundFallback;
+
+    private final boolean hasSkippedServers;
+    private final Map<QuerySubject, Duid> byFallback = new HashMap<>();
     private final Set<HostPort> servers = new HashSet<>();
     private long bindings;
 
-    private Round(boolean isFull) {
+    private Round(boolean isFull, boolean hasSkippedServers) {
       this.isFull = isFull;
+      this.hasSkippedServers = hasSkippedServers;
     }
 
     /** Returns the earliest base-time; empty if nothing was answered or an answer had none. */
@@ -101,12 +99,18 @@ final class BulkQueryRounds implements AutoCloseable {
           : OptionalLong.empty();
     }
 
-    /** Returns the subjects that another server than a node answered, such as Kea. */
-    Set<QuerySubject> answeredByFallback() {
-      return answered.entrySet().stream()
-          .filter(entry -> entry.getValue().isEmpty() && !withoutBaseTime.contains(entry.getKey()))
-          .map(Map.Entry::getKey)
-          .collect(Collectors.toSet());
+    /** Returns the subjects that another server than a node answered, each with its DUID. */
+    Map<QuerySubject, Duid> answeredByFallback() {
+      return byFallback;
+    }
+
+    /** Counts these links as failed instead of unknown, if a skipped server may know them. */
+    void keepKnown(Set<QuerySubject> links) {
+      if (hasSkippedServers) {
+        links.stream()
+            .filter(unknown::containsKey)
+            .forEach(link -> failed.put(link, unknown.remove(link)));
+      }
     }
 
     /** Returns the most relevant result that is not an answer. */
@@ -142,16 +146,47 @@ final class BulkQueryRounds implements AutoCloseable {
 
   private Round queryRound(Set<QuerySubject> subjects, OptionalLong since, BindingReceiver receiver)
       throws InterruptedException {
-    Round round = new RoundRunner(subjects, since, receiver).run();
+    Requestor requestor = selector.requestor();
+    Round round = new RoundRunner(requestor, subjects, since, receiver).run();
     requestor.hangUp();
-    if (!round.answeredByFallback().isEmpty()) {
-      requestor.preferFirstServer(); // return to the nodes as soon as they answer again
+    if (!round.byFallback.isEmpty()) {
+      round.hasFoundFallback = selector.skipServersBefore(round.servers);
+    } else if (!round.answered.isEmpty()
+        || round.failed.values().stream()
+            .anyMatch(result -> result.outcome() == Outcome.UNREACHABLE)) {
+      selector.useAllServers();
+    }
+    if (selector.isSkipping()) {
+      selector.checkSkippedServers(checkQueries(subjects, round));
     }
     return round;
   }
 
+  // The subjects change, because a node may refuse only some links. For a subject that the fallback
+  // server does not answer, even a node that cannot supply a base-time is of use.
+  private List<LeaseQuery> checkQueries(Set<QuerySubject> subjects, Round round) {
+    List<LeaseQuery> queries = new ArrayList<>();
+    for (boolean isAnswered : List.of(true, false)) {
+      List<QuerySubject> group =
+          subjects.stream()
+              .filter(subject -> round.answered.containsKey(subject) == isAnswered)
+              .toList();
+      if (!group.isEmpty()) {
+        queries.add(
+            scope.query(group.get(ThreadLocalRandom.current().nextInt(group.size())), isAnswered));
+      }
+    }
+    return queries;
+  }
+
+  /** Makes the next round skip no server. */
+  void useAllServers() {
+    selector.useAllServers();
+  }
+
   /** Sends the queries of one round in batches, and records their results. */
   private final class RoundRunner implements AnswerReceiver {
+    private final Requestor requestor;
     private final Round round;
     private final Queue<QuerySubject> waiting;
     private final OptionalLong since;
@@ -163,8 +198,13 @@ final class BulkQueryRounds implements AutoCloseable {
     private int terminatedBatches;
     private @Nullable QueryResult unreachable;
 
-    RoundRunner(Set<QuerySubject> subjects, OptionalLong since, BindingReceiver receiver) {
-      round = new Round(since.isEmpty());
+    RoundRunner(
+        Requestor requestor,
+        Set<QuerySubject> subjects,
+        OptionalLong since,
+        BindingReceiver receiver) {
+      this.requestor = requestor;
+      round = new Round(since.isEmpty(), selector.isSkipping());
       waiting = new ArrayDeque<>(subjects);
       this.since = since;
       this.receiver = receiver;
@@ -239,7 +279,7 @@ final class BulkQueryRounds implements AutoCloseable {
     @Override
     public void clientData(LeaseQuery query, OptionalLong time, ClientData data) {
       round.bindings++;
-      receiver.accept(batch.get(query.transactionId()), data, nodes.isLastReplyFromNode());
+      receiver.accept(batch.get(query.transactionId()), data, nodes.lastFallback());
     }
 
     @Override
@@ -255,7 +295,10 @@ final class BulkQueryRounds implements AutoCloseable {
       if (result.outcome() == Outcome.COMPLETE || result.outcome() == Outcome.NOTHING_FOUND) {
         round.answered.put(subject, result.baseTime());
         server.ifPresent(round.servers::add);
-        if (!wantsBaseTime && nodes.isLastReplyFromNode()) {
+        Optional<Duid> fallback = nodes.lastFallback();
+        if (fallback.isPresent()) {
+          round.byFallback.put(subject, fallback.get());
+        } else if (!wantsBaseTime) {
           round.withoutBaseTime.add(subject);
         }
       } else if (subject.isLink()
@@ -281,6 +324,6 @@ final class BulkQueryRounds implements AutoCloseable {
 
   @Override
   public void close() {
-    requestor.close();
+    selector.close();
   }
 }

@@ -1,7 +1,9 @@
 package bindery.routes;
 
+import bindery.model.Duid;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -17,18 +19,23 @@ interface DelegationReceiver {
 
   void beginRound();
 
-  void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster);
+  /**
+   * Receives one binding of a bulk answer.
+   *
+   * @param fallback the DUID of the server, unless that is a node
+   */
+  void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback);
 
   /**
    * Ends a round of bulk queries.
    *
    * @param complete the subjects for which all bindings were received
-   * @param byFallback the subjects that another server than a node answered
+   * @param byFallback the subjects that another server than a node answered, each with its DUID
    * @param unanswered the subjects whose query failed
    * @return false if the answers may have overwritten newer changes, which must be requested again
    */
   boolean endRound(
-      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered);
+      Set<QuerySubject> complete, Map<QuerySubject, Duid> byFallback, Set<QuerySubject> unanswered);
 
   /**
    * Removes the routes that complete answers did not contain.

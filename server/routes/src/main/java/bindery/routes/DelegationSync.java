@@ -3,6 +3,7 @@ package bindery.routes;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.model.Backoff;
+import bindery.model.Duid;
 import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
 import bindery.routes.kernel.InterfaceSnapshot;
@@ -165,7 +166,8 @@ final class DelegationSync implements AutoCloseable {
     long startNanos = nanos.getAsLong();
     Round round = query(queried, isPoll);
     long now = nanos.getAsLong();
-    long pause = PAUSE_FACTOR * (now - startNanos);
+    // A round that had to find a fallback server spent its time waiting for the other servers.
+    long pause = round.hasFoundFallback ? 0 : PAUSE_FACTOR * (now - startNanos);
     long intervalNanos = options.pollInterval().toNanos();
     if (queried.containsAll(unsubscribed)) {
       nextPollNanos = now + Math.max(intervalNanos - (now - startNanos), pause);
@@ -198,8 +200,12 @@ final class DelegationSync implements AutoCloseable {
     filter.select(subjects.inUse());
     subscriptions.mark();
     receiver.beginRound();
+    if (subscriptions.subscribedCount() > 0) {
+      bulk.useAllServers(); // A node is back, and only its answer can fill a subscription's gap.
+    }
     Round round =
         isPoll ? bulk.poll(queried, this::onAnswer) : bulk.queryAll(queried, this::onAnswer);
+    round.keepKnown(subjects.known());
     Set<QuerySubject> unanswered = new HashSet<>(queried);
     unanswered.removeAll(round.answered.keySet());
     boolean isConsistent =
@@ -237,9 +243,9 @@ final class DelegationSync implements AutoCloseable {
     }
   }
 
-  private void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
+  private void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
     filter.learn(subject, data);
-    receiver.onAnswer(subject, data, isFromCluster);
+    receiver.onAnswer(subject, data, fallback);
   }
 
   private void report(Round round, boolean isFullScope) {

@@ -2,6 +2,7 @@ package bindery.routes;
 
 import bindery.base.Plural;
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.routes.kernel.Expiry;
@@ -33,9 +34,9 @@ import org.jspecify.annotations.Nullable;
  * <p>A bulk answer may be older than a change that arrives during its round. So the change wins;
  * the subscription reports any later change too.
  *
- * <p>A fallback server such as Kea cannot withdraw a claim that the cluster reported, because Kea's
- * answer for a link omits the other subnets of a shared network. It can only give the prefix, or
- * one around it, to a client.
+ * <p>Kea's answer for a link omits the other subnets of a shared network. So such a fallback server
+ * withdraws a claim that the cluster reported only if it has since reported that claim itself, or
+ * if it gives the prefix, or one around it, to a client.
  */
 final class DelegationTable {
   /** The number of prefixes that are stored beyond the route limit. */
@@ -55,6 +56,7 @@ final class DelegationTable {
   private final PrefixLengths lengths = new PrefixLengths();
   private final PrefixWarnings skipped = new PrefixWarnings();
   private final PrefixWarnings uncertain = new PrefixWarnings();
+  private final PrefixWarnings uncertainPorts = new PrefixWarnings();
   private final Set<QuerySubject> unconfirmed = new HashSet<>();
   private final Set<QuerySubject> inconsistent = new HashSet<>();
 
@@ -63,7 +65,13 @@ final class DelegationTable {
   private boolean hasDroppedChanges;
   private int round;
 
-  /** States that a subject contains a prefix. {@code holder} is a hash of the client's DUID. */
+  /**
+   * States that a subject contains a prefix.
+   *
+   * @param holder a hash of the client's DUID
+   * @param isFromCluster whether a node has reported the prefix for this client
+   * @param fallback the DUID of the server that reported it last; null if that was a node
+   */
   private record Claim(
       QuerySubject subject,
       long holder,
@@ -71,12 +79,16 @@ final class DelegationTable {
       ClientLocation location,
       int round,
       boolean isFromCluster,
+      @Nullable Duid fallback,
       boolean isAddress,
       @Nullable Claim earlier) {
     Claim withEarlier(@Nullable Claim other) {
-      return new Claim(subject, holder, expiry, location, round, isFromCluster, isAddress, other);
+      return new Claim(
+          subject, holder, expiry, location, round, isFromCluster, fallback, isAddress, other);
     }
   }
+
+  private record NextHop(Ipv6Address address, String device) {}
 
   /** A prefix in one subject, or in all subjects if that is null. */
   private record Target(@Nullable QuerySubject subject, Ipv6Prefix prefix) {}
@@ -129,10 +141,11 @@ final class DelegationTable {
     hasDroppedChanges = false;
   }
 
-  void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
+  void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
     for (LeaseOption lease : prefixes(data)) {
       if (!isOutdated(subject, lease.key().prefix(), holder(data))) {
-        apply(subject, data, lease, isFromCluster, claim -> claim.subject().equals(subject));
+        apply(
+            subject, data, lease, fallback.orElse(null), claim -> claim.subject().equals(subject));
       }
     }
   }
@@ -153,7 +166,9 @@ final class DelegationTable {
   }
 
   boolean endRound(
-      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete,
+      Map<QuerySubject, Duid> byFallback,
+      Set<QuerySubject> unanswered) {
     isInRound = false;
     changes = new HashMap<>();
     unconfirmed.removeAll(complete);
@@ -163,15 +178,17 @@ final class DelegationTable {
               (prefix, claim) ->
                   claim.round() != round
                       && complete.contains(claim.subject())
-                      && !(byFallback.contains(claim.subject()) && survivesFallback(prefix, claim)))
+                      && !survivesFallback(prefix, claim, byFallback.get(claim.subject())))
           .forEach(plan::markMissing);
     }
     return !hasDroppedChanges;
   }
 
-  private boolean survivesFallback(Ipv6Prefix prefix, Claim claim) {
+  private boolean survivesFallback(Ipv6Prefix prefix, Claim claim, @Nullable Duid fallback) {
     Claim latest = claims.getOrDefault(prefix, claim);
-    return claim.isFromCluster()
+    return fallback != null
+        && !fallback.equals(claim.fallback())
+        && claim.isFromCluster()
         && latest.holder() == claim.holder()
         && latest.round() != round
         && !lengths.anyEnclosing(
@@ -185,7 +202,7 @@ final class DelegationTable {
   void onChange(QuerySubject subject, ClientData data) {
     for (LeaseOption lease : prefixes(data)) {
       recordChange(subject, data, lease, lease.validLifetime() > 0);
-      apply(subject, data, lease, true, claim -> claim.subject().equals(subject));
+      apply(subject, data, lease, null, claim -> claim.subject().equals(subject));
     }
   }
 
@@ -205,7 +222,7 @@ final class DelegationTable {
       }
       if (owner != null) {
         recordChange(null, data, lease, isLive);
-        apply(owner, data, lease, true, claim -> true);
+        apply(owner, data, lease, null, claim -> true);
         isRelevant = true;
       } else if (!isLive || isRelayed || known != null) {
         // For any other prefix, only a bulk answer can show which link it is on.
@@ -240,8 +257,9 @@ final class DelegationTable {
       QuerySubject subject,
       ClientData data,
       LeaseOption lease,
-      boolean isFromCluster,
+      @Nullable Duid fallback,
       Predicate<Claim> superseded) {
+    boolean isFromCluster = fallback == null;
     Ipv6Prefix prefix = lease.key().prefix();
     long holder = holder(data);
     Claim latest = claims.get(prefix);
@@ -296,6 +314,7 @@ final class DelegationTable {
             location,
             round,
             isKnownToCluster,
+            fallback,
             lease.key().kind() == LeaseKey.Kind.ADDRESS,
             rest));
   }
@@ -347,6 +366,7 @@ final class DelegationTable {
     checks.remove(prefix);
     skipped.remove(prefix);
     uncertain.remove(prefix);
+    uncertainPorts.remove(prefix);
   }
 
   private void updatePlan(Ipv6Prefix prefix, Claim claim) {
@@ -365,6 +385,10 @@ final class DelegationTable {
     } else {
       checks.remove(prefix);
     }
+    checks
+        .doubt(prefix)
+        .ifPresentOrElse(
+            doubt -> uncertainPorts.add(prefix, doubt), () -> uncertainPorts.remove(prefix));
     if (result instanceof RouteCalculator.Routed routed && routed.isUncertain()) {
       uncertain.add(prefix, "via " + routed.route().nextHop());
     } else {
@@ -406,9 +430,51 @@ final class DelegationTable {
 
   /** Updates the routes from the answers to the last probes of {@link #checks}. */
   void onProbed(Set<Neighbor> answered) {
-    for (Ipv6Prefix prefix : checks.record(answered)) {
+    Map<NextHop, Set<Long>> holders = holdersAt(checks.answersElsewhere(answered));
+    BiPredicate<Ipv6Prefix, Neighbor> isOtherClient =
+        (prefix, neighbor) ->
+            holders
+                .getOrDefault(new NextHop(neighbor.address(), neighbor.port().name()), Set.of())
+                .stream()
+                .anyMatch(holder -> holder != Objects.requireNonNull(claims.get(prefix)).holder());
+    for (Ipv6Prefix prefix : checks.record(answered, isOtherClient)) {
       updatePlan(prefix, Objects.requireNonNull(claims.get(prefix)));
     }
+  }
+
+  /**
+   * Returns the clients that the relay data places at the addresses of these neighbors. The results
+   * of probes do not count, or the old lease of a device with a new DUID would explain its answer.
+   */
+  private Map<NextHop, Set<Long>> holdersAt(Set<Neighbor> neighbors) {
+    Map<NextHop, Set<Long>> holders = new HashMap<>();
+    if (neighbors.isEmpty()) {
+      return holders;
+    }
+    Set<Ipv6Address> addresses =
+        neighbors.stream().map(Neighbor::address).collect(Collectors.toSet());
+    claims.forEach(
+        (prefix, claim) -> {
+          if (claim.location().hops().stream().anyMatch(hop -> addresses.contains(hop.peer()))) {
+            reportedNextHop(prefix, claim)
+                .ifPresent(
+                    hop ->
+                        holders.computeIfAbsent(hop, key -> new HashSet<>()).add(claim.holder()));
+          }
+        });
+    return holders;
+  }
+
+  private Optional<NextHop> reportedNextHop(Ipv6Prefix prefix, Claim claim) {
+    RouteCalculator.Result result =
+        calculator.compute(prefix, claim.expiry(), claim.location(), seconds.getAsInt());
+    if (result instanceof RouteCalculator.Undecided undecided) {
+      InterfaceChooser.Unverified evidence = undecided.evidence();
+      return Optional.of(new NextHop(evidence.nextHop(), evidence.numbered().name()));
+    }
+    return result instanceof RouteCalculator.Routed routed
+        ? Optional.of(new NextHop(routed.route().nextHop(), routed.route().device()))
+        : Optional.empty();
   }
 
   Set<QuerySubject> takeInconsistent() {
@@ -430,5 +496,10 @@ final class DelegationTable {
   /** Returns the first prefixes whose next hop became uncertain since the last call. */
   List<String> takeUncertain() {
     return uncertain.takeUnreported();
+  }
+
+  /** Returns the first prefixes whose port became uncertain since the last call, with reasons. */
+  List<String> takeUncertainPorts() {
+    return uncertainPorts.takeUnreported();
   }
 }

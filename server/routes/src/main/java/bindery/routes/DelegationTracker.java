@@ -1,10 +1,12 @@
 package bindery.routes;
 
+import bindery.model.Duid;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -27,21 +29,29 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this") private final DelegationTable table;
+  @GuardedBy("this")
+  private final DelegationTable table;
 
-  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this")
+  private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this") private int recoveries;
+  @GuardedBy("this")
+  private int recoveries;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private boolean hasEndedRound;
+  @GuardedBy("this")
+  private boolean hasEndedRound;
 
-  @GuardedBy("this") private long completedNanos;
+  @GuardedBy("this")
+  private long completedNanos;
 
-  @GuardedBy("this") private long reportedNanos;
+  @GuardedBy("this")
+  private long reportedNanos;
 
-  @GuardedBy("this") private long recomputedNanos;
+  @GuardedBy("this")
+  private long recomputedNanos;
 
   /**
    * Creates a tracker that has received nothing yet.
@@ -72,14 +82,17 @@ final class DelegationTracker implements DelegationReceiver {
   }
 
   @Override
-  public synchronized void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
-    table.onAnswer(subject, data, isFromCluster);
+  public synchronized void onAnswer(
+      QuerySubject subject, ClientData data, Optional<Duid> fallback) {
+    table.onAnswer(subject, data, fallback);
     onPlanChanged.run();
   }
 
   @Override
   public synchronized boolean endRound(
-      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete,
+      Map<QuerySubject, Duid> byFallback,
+      Set<QuerySubject> unanswered) {
     hasEndedRound = true;
     return table.endRound(complete, byFallback, unanswered);
   }
@@ -204,7 +217,8 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this") private void logWarnings() {
+  @GuardedBy("this")
+  private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();
@@ -222,6 +236,14 @@ final class DelegationTracker implements DelegationReceiver {
           "event=next_hop_uncertain {}: {}. Give addresses and prefixes the same finite valid lifetime on the DHCP server",
           String.join("; ", uncertain),
           RouteCalculator.UNCERTAIN_NEXT_HOP);
+    }
+    List<String> uncertainPorts = table.takeUncertainPorts();
+    if (!uncertainPorts.isEmpty()) {
+      reportedNanos = nanos.getAsLong();
+      LOG.warn(
+          "event=port_uncertain routing these prefixes by their Interface-ID, which is right if the"
+              + " relay program sends real interface indexes: {}",
+          String.join("; ", uncertainPorts));
     }
   }
 

@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * 10, and in row 7 if the link-address does not single out the same port, the result is {@link
  * Unverified}.
  *
- * <p>A PPP session is not chosen for a lease that belongs to another session.
+ * <p>A PPP session is not chosen for a lease that belongs to another session. A fixed session name
+ * identifies its subscriber, whatever the peer-address is.
  */
 final class InterfaceChooser {
 
@@ -195,10 +196,15 @@ final class InterfaceChooser {
   }
 
   private Choice unlessEarlierSession(HostInterface named, long lastExchange) {
-    return named.kind() == HostInterface.Kind.PPP
-            && lastExchange + CLOCK_SLACK_SECONDS < host.createdAfter(named)
-        ? new None("the lease is from an earlier PPP session on " + named.name())
-        : unlessOtherPeer(named);
+    if (named.kind() == HostInterface.Kind.PPP
+        && lastExchange + CLOCK_SLACK_SECONDS < host.createdAfter(named)) {
+      return new None("the lease is from an earlier PPP session on " + named.name());
+    }
+    return hasReusableName(named) ? unlessOtherPeer(named) : new Chosen(named.name());
+  }
+
+  private static boolean hasReusableName(HostInterface session) {
+    return REUSABLE_NAME.matcher(session.name()).matches();
   }
 
   // Kea keeps the relay data of an earlier session until the client renews. A different peer alone
@@ -210,8 +216,7 @@ final class InterfaceChooser {
       return new Chosen(port.name());
     }
     Optional<HostInterface> other = host.findByPeer(hop.peer());
-    if (other.isEmpty()
-        && (port.peer().isUnspecified() || !REUSABLE_NAME.matcher(port.name()).matches())) {
+    if (other.isEmpty() && (port.peer().isUnspecified() || !hasReusableName(port))) {
       return new Chosen(port.name());
     }
     return new None(

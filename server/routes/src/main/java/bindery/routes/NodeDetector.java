@@ -6,6 +6,7 @@ import bindery.model.Duid;
 import bindery.wire.LeaseQuery;
 import bindery.wire.ServerMessage;
 import bindery.wire.StatusCode;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,17 +18,18 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeDetector implements PipelinePolicy {
   private @Nullable Duid clusterId;
-  private boolean isLastReplyFromNode;
+  private Optional<Duid> lastFallback = Optional.empty();
   private long terminations;
   private long otherReplies;
 
   @Override
   public int outstandingMax(LeaseQuery query, ServerMessage.Reply reply) {
-    isLastReplyFromNode =
+    boolean isFromNode =
         query.baseTimeRequested()
             ? reply.baseTime().isPresent()
             : reply.serverId().equals(clusterId);
-    if (!isLastReplyFromNode) {
+    lastFallback = isFromNode ? Optional.empty() : Optional.of(reply.serverId());
+    if (!isFromNode) {
       return 1;
     }
     clusterId = reply.serverId();
@@ -39,8 +41,9 @@ final class NodeDetector implements PipelinePolicy {
     return Requestor.BATCH_MAX;
   }
 
-  boolean isLastReplyFromNode() {
-    return isLastReplyFromNode;
+  /** Returns the DUID of the server that sent the last reply; empty if that is a node. */
+  Optional<Duid> lastFallback() {
+    return lastFallback;
   }
 
   /** Returns how many queries nodes have refused with QueryTerminated. */

@@ -9,6 +9,7 @@ import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  * next hop answers neighbor discovery. Not thread-safe.
  *
  * <p>A client chooses its own link-local address, and can copy another's. So an answer can only
- * select the port of the link-address or of the number. An answer elsewhere withholds the route.
+ * select the port of the link-address or of the number. An answer on another port of the link
+ * withholds the route. If the answers prove nothing, the numbered port keeps the route, unless the
+ * link-address contradicts it.
  */
 final class PortCheck {
   /** The choice for a prefix that waits for its first probe, which is no reason for a warning. */
@@ -50,20 +53,16 @@ final class PortCheck {
     HostInterface numbered = evidence.numbered();
     HostInterface linkPort = evidence.linkPort();
     if (linkPort == null) {
-      return answersOnNumbered || answersOnOther == null
+      // A port that is not on the link may have no clients at all, as an uplink whose gateway uses
+      // the same link-local address.
+      return answersOnNumbered || answersOnOther == null || !isNumberedOnLink()
           ? new Chosen(numbered.name())
-          : new None(
-              "the Interface-ID is the index of %s, but next hop %s answers only on %s; %s"
-                  .formatted(
-                      numbered.name(),
-                      evidence.nextHop(),
-                      answersOnOther.name(),
-                      InterfaceChooser.INDEX_REMEDY));
+          : new None(describeAnswer(answersOnOther));
     }
     if (answersOnOther != null && !answersOnNumbered) {
       return new Chosen(linkPort.name());
     }
-    if (answersOnOther == null && numbered.isOnLink(evidence.link())) {
+    if (isNumberedOnLink()) {
       return new Chosen(numbered.name());
     }
     return !isProbed
@@ -79,14 +78,44 @@ final class PortCheck {
                     InterfaceChooser.INDEX_REMEDY));
   }
 
+  private boolean isNumberedOnLink() {
+    return evidence.numbered().isOnLink(evidence.link());
+  }
+
+  private String describeAnswer(HostInterface other) {
+    return "the Interface-ID is the index of %s, but next hop %s answers %s on %s; %s"
+        .formatted(
+            evidence.numbered().name(),
+            evidence.nextHop(),
+            answersOnNumbered ? "also" : "only",
+            other.name(),
+            InterfaceChooser.INDEX_REMEDY);
+  }
+
+  private boolean choosesNumbered() {
+    return choice().equals(new Chosen(evidence.numbered().name()));
+  }
+
+  /** Returns why the numbered port may be wrong although it has the route; usually empty. */
+  Optional<String> doubt() {
+    return answersOnOther != null && choosesNumbered()
+        ? Optional.of(describeAnswer(answersOnOther))
+        : Optional.empty();
+  }
+
   /** Returns whether the next hop has answered on the chosen port, which ends the check. */
   boolean isConfirmed() {
-    return (answersOnNumbered || answersOnOther != null) && choice() instanceof Chosen;
+    return choosesNumbered() ? answersOnNumbered : choice() instanceof Chosen;
+  }
+
+  /** Returns whether an answer has moved the route away from a numbered port on the link. */
+  boolean overrulesNumber() {
+    return isNumberedOnLink() && !choosesNumbered() && isConfirmed();
   }
 
   /** Returns whether a probe can give the client a working route, and not only a warning. */
   boolean isUrgent() {
-    return evidence.linkPort() != null || answersOnOther != null;
+    return evidence.linkPort() != null || !choosesNumbered();
   }
 
   boolean isSearching() {
@@ -121,7 +150,7 @@ final class PortCheck {
     return port.canRoute()
         && port.kind() == HostInterface.Kind.PORT
         && host.portOf(port).index() != host.portOf(numbered).index()
-        && (numbered.isOnLink(evidence.link())
+        && (isNumberedOnLink()
             ? port.isOnLink(evidence.link())
             : port.addresses().isEmpty() || !numbered.addresses().isEmpty());
   }

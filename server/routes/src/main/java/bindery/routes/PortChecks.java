@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.InterfaceChooser.Choice;
 import bindery.routes.InterfaceChooser.Unverified;
@@ -14,8 +13,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.function.IntSupplier;
 
 /**
@@ -88,13 +89,20 @@ final class PortChecks {
       entries.put(prefix, entry);
       schedule(entry, 0);
     } else if (lastExchange > entry.lastExchange + SAME_EXCHANGE_SECONDS
-        && queueOf(entry).remove(entry)) {
-      // The client is online again.
+        && (queueOf(entry).remove(entry)
+            || (entry.check.overrulesNumber() && !inFlight.containsKey(entry)))) {
+      // The client is online again. While it was not, another device may have answered for it.
       entry.lastExchange = lastExchange;
       entry.backoff = 0;
-      schedule(entry, 0);
+      entry.due = 0;
+      queueOf(entry).add(entry);
     }
     return entry.check.choice();
+  }
+
+  /** Returns why the chosen port of a prefix may be wrong; usually empty. */
+  Optional<String> doubt(Ipv6Prefix prefix) {
+    return Optional.ofNullable(entries.get(prefix)).flatMap(entry -> entry.check.doubt());
   }
 
   void remove(Ipv6Prefix prefix) {
@@ -139,22 +147,30 @@ final class PortChecks {
     return batch;
   }
 
-  /** Records which probes were answered, and returns the prefixes whose choice has changed. */
-  List<Ipv6Prefix> record(Set<Neighbor> answered) {
+  /**
+   * Records which probes were answered, and returns the prefixes whose choice or doubt has changed.
+   *
+   * @param isOtherClient whether a lease of another client than the prefix's holder explains the
+   *     answer of a neighbor. Many clients use an address such as fe80::1, so that answer proves
+   *     nothing.
+   */
+  List<Ipv6Prefix> record(Set<Neighbor> answered, BiPredicate<Ipv6Prefix, Neighbor> isOtherClient) {
     int now = seconds.getAsInt();
-    Set<Neighbor> otherClients = otherClients(answered);
     List<Ipv6Prefix> changed = new ArrayList<>();
     inFlight.forEach(
         (entry, probes) -> {
           PortCheck check = entry.check;
           Choice before = check.choice();
+          Optional<String> doubtBefore = check.doubt();
           check.record(
               probes.stream()
                   .filter(answered::contains)
-                  .filter(probe -> !isElsewhere(entry, probe) || !otherClients.contains(probe))
+                  .filter(
+                      probe ->
+                          !isElsewhere(entry, probe) || !isOtherClient.test(entry.prefix, probe))
                   .map(Neighbor::port)
                   .toList());
-          if (!check.choice().equals(before)) {
+          if (!check.choice().equals(before) || !check.doubt().equals(doubtBefore)) {
             changed.add(entry.prefix);
           }
           if (check.isSearching()) {
@@ -170,29 +186,18 @@ final class PortChecks {
   }
 
   private static boolean isElsewhere(Entry entry, Neighbor probe) {
-    Unverified evidence = entry.check.evidence();
-    return evidence.linkPort() == null && !probe.port().equals(evidence.numbered());
+    return !probe.port().equals(entry.check.evidence().numbered());
   }
 
-  // Many clients use an address such as fe80::1. If another lease places it on the port where it
-  // answers, that says nothing about a client that is offline.
-  private Set<Neighbor> otherClients(Set<Neighbor> answered) {
-    Set<Ipv6Address> foundElsewhere = new HashSet<>();
+  /** Returns the answers to the last probes that came from another port than the numbered one. */
+  Set<Neighbor> answersElsewhere(Set<Neighbor> answered) {
+    Set<Neighbor> found = new HashSet<>();
     inFlight.forEach(
         (entry, probes) ->
             probes.stream()
                 .filter(probe -> answered.contains(probe) && isElsewhere(entry, probe))
-                .forEach(probe -> foundElsewhere.add(probe.address())));
-    Set<Neighbor> clients = new HashSet<>();
-    if (!foundElsewhere.isEmpty()) {
-      for (Entry entry : entries.values()) {
-        Unverified evidence = entry.check.evidence();
-        if (foundElsewhere.contains(evidence.nextHop())) {
-          clients.add(new Neighbor(evidence.nextHop(), evidence.numbered()));
-        }
-      }
-    }
-    return clients;
+                .forEach(found::add));
+    return found;
   }
 
   /** Returns whether every check has a result. */

@@ -8,6 +8,7 @@ import static bindery.routes.RouteSamples.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.DhcpTime;
+import bindery.model.Duid;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.RouteChange;
 import bindery.wire.ClientData;
@@ -15,12 +16,14 @@ import bindery.wire.LeaseOption;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests by example how answers and changes of several subjects become routes. */
 final class DelegationTableTest {
+  private static final Duid KEA = Duid.parse("000300010c01");
   private static final QuerySubject A = RouteSamples.link("2001:db8:a::1");
   private static final QuerySubject B = RouteSamples.link("2001:db8:b::1");
   private static final String P = "3fff:0:100::/56";
@@ -48,13 +51,13 @@ final class DelegationTableTest {
   private void round(QuerySubject subject, ClientData... bindings) {
     table.beginRound();
     for (ClientData data : bindings) {
-      table.onAnswer(subject, data, true);
+      table.onAnswer(subject, data, Optional.empty());
     }
     endRound(subject);
   }
 
   private void endRound(QuerySubject subject) {
-    assertThat(table.endRound(Set.of(subject), Set.of(), Set.of())).isTrue();
+    assertThat(table.endRound(Set.of(subject), Map.of(), Set.of())).isTrue();
     assertThat(relay.plan.removeMissing(device -> true)).isZero();
   }
 
@@ -73,7 +76,7 @@ final class DelegationTableTest {
     table.beginRound();
     table.onChange(A, ended(1));
     table.onChange(A, on(A, 2, Q));
-    table.onAnswer(A, on(A, 1, P), true);
+    table.onAnswer(A, on(A, 1, P), Optional.empty());
     endRound(A);
 
     assertThat(relay.routes()).containsExactly(Q + " via fe80::2 dev eth1");
@@ -85,7 +88,7 @@ final class DelegationTableTest {
     for (int i = 0; i <= DelegationTable.CHANGES_MAX; i++) {
       table.onSharedChange(Optional.empty(), direct(1, lease("3fff:%x::/48".formatted(i), 0)));
     }
-    assertThat(table.endRound(Set.of(A), Set.of(), Set.of())).isFalse();
+    assertThat(table.endRound(Set.of(A), Map.of(), Set.of())).isFalse();
   }
 
   @Test
@@ -226,7 +229,7 @@ final class DelegationTableTest {
   void claim_ofASubjectThatNoLongerAnswers_doesNotBringARouteBack() {
     round(A, on(A, 1, P));
     table.beginRound();
-    assertThat(table.endRound(Set.of(), Set.of(), Set.of(A))).isTrue();
+    assertThat(table.endRound(Set.of(), Map.of(), Set.of(A))).isTrue();
     assertThat(relay.routes()).containsExactly(ON_A);
 
     table.onChange(B, on(B, 1, P));
@@ -303,18 +306,22 @@ final class DelegationTableTest {
   }
 
   private void fallbackRound(QuerySubject subject, ClientData... bindings) {
+    fallbackRound(KEA, subject, bindings);
+  }
+
+  private void fallbackRound(Duid server, QuerySubject subject, ClientData... bindings) {
     table.beginRound();
     for (ClientData data : bindings) {
-      table.onAnswer(subject, data, false);
+      table.onAnswer(subject, data, Optional.of(server));
     }
-    assertThat(table.endRound(Set.of(subject), Set.of(subject), Set.of())).isTrue();
+    assertThat(table.endRound(Set.of(subject), Map.of(subject, server), Set.of())).isTrue();
     assertThat(relay.plan.removeMissing(device -> true)).isZero();
   }
 
   @Test
   void fallback_removesOnlyItsOwnRoutes() {
     round(A, on(A, 1, P));
-    fallbackRound(A, on(A, 1, P), on(A, 2, Q));
+    fallbackRound(A, on(A, 2, Q));
     assertThat(relay.routes()).hasSize(2);
 
     fallbackRound(A);
@@ -323,6 +330,27 @@ final class DelegationTableTest {
 
     round(A);
     assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void fallback_thatOmitsWhatItReported_removesTheRoute() {
+    round(A, on(A, 1, P));
+    fallbackRound(A, on(A, 1, P));
+
+    fallbackRound(Duid.parse("000300010c02"), A);
+    assertThat(relay.routes()).as("after another server's answer").containsExactly(ON_A);
+
+    fallbackRound(A);
+    assertThat(relay.routes()).isEmpty();
+  }
+
+  @Test
+  void fallback_thatReportedARouteBeforeTheLastAnswerOfANode_keepsIt() {
+    fallbackRound(A, on(A, 1, P));
+    round(A, on(A, 1, P));
+    fallbackRound(A);
+
+    assertThat(relay.routes()).containsExactly(ON_A);
   }
 
   @Test

@@ -152,4 +152,42 @@ final class InterfaceChooserTest {
     }
     assertChoice(choice, expected);
   }
+
+  @ParameterizedTest(name = "Interface-ID {0}, peer {1}")
+  @CsvSource({
+    "customer1, fe80::1, customer1",
+    "customer1, fe80::2, customer1",
+    "customer1, fe80::9, customer1",
+    "1, fe80::2, none: that peer is on ppp0",
+    "1, fe80::9, customer1",
+    "ppp0, fe80::2, ppp0",
+    "ppp0, fe80::1, none: that peer is on customer1",
+    "ppp0, fe80::9, none: peer is fe80::2"
+  })
+  void pppSession_isCheckedByItsPeer_unlessAFixedNameIdentifiesIt(
+      String id, String peer, String expected) {
+    InterfaceSnapshot host = RouteSamples.host(session("customer1", 1), session("ppp0", 2));
+    MessageBuilder encoded = id.equals("1") ? RouteSamples.index(1) : RouteSamples.name(id);
+    ClientLocation.Hop hop =
+        new ClientLocation.Hop(
+            address("9::1"),
+            address("9::1"),
+            Ipv6Address.parse(peer),
+            Bytes.of(encoded.build()),
+            false);
+
+    assertChoice(new InterfaceChooser(host, hop, true).choose(0), expected);
+  }
+
+  private static HostInterface session(String name, int index) {
+    return new HostInterface(
+        name,
+        index,
+        Kind.PPP,
+        true,
+        Route.MAIN_TABLE,
+        List.of(),
+        "",
+        Ipv6Address.parse("fe80::" + index));
+  }
 }

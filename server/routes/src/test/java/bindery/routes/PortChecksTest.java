@@ -31,11 +31,14 @@ final class PortChecksTest {
       new RoutePipelineFixture(
           1_000,
           port("bare", 2),
+          port("uplink", 9),
           port("own", 3, "2001:db8:a::1/64"),
           port("twin1", 4, "2001:db8:b::1/64"),
           port("twin2", 5, "2001:db8:b::1/64"),
           port("near1", 6, "2001:db8:c::1/64"),
           port("near2", 7, "2001:db8:c::2/64"),
+          RouteSamples.device(
+              "lo", 1, HostInterface.Kind.LOOPBACK, Route.MAIN_TABLE, "2001:db8:d::1/128"),
           RouteSamples.device(
               "tunnel", 8, HostInterface.Kind.TUNNEL, Route.MAIN_TABLE, "2001:db8:b::1/64"));
   private final List<Neighbor> sent = new ArrayList<>();
@@ -80,7 +83,9 @@ final class PortChecksTest {
     "c::1, 7, near1, near1",
     "c::1, 7, near2, near2",
     "c::1, 7, -, near2",
-    "c::1, 7, near1 near2, none"
+    "c::1, 7, near1 near2, near2",
+    "d::1, 2, bare, bare",
+    "d::1, 2, uplink, bare"
   })
   void answers_decideThePort(String link, int number, String answering, String expected) {
     grant(1, link, number, "fe80::1");
@@ -145,6 +150,53 @@ final class PortChecksTest {
     probeFor(60, "twin2");
 
     assertThat(relay.routes()).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"near1", "near1 near2"})
+  void answerOnTheLinkPort_thatAnotherLeaseExplains_movesNoRoute(String answering) {
+    grant(1, "c::1", 7, "fe80::1");
+    grant(2, "c::1", 6, "fe80::1");
+    probeFor(60, answering.split(" ", -1));
+
+    assertThat(relay.routes())
+        .containsExactly(ROUTE + "near2", "3fff:2::/56 via fe80::1 dev near1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"c::1, 7, near1 near2, also on near1", "d::1, 2, uplink, only on uplink"})
+  void answer_thatProvesNothing_isReportedOnce(
+      String link, int number, String answering, String reason) {
+    grant(1, link, number, "fe80::1");
+    probeFor(2, answering.split(" ", -1));
+    assertThat(relay.table.takeUncertainPorts())
+        .singleElement()
+        .asString()
+        .contains("3fff:1::/56", reason);
+
+    probeFor(60, answering.split(" ", -1));
+    relay.table.recompute();
+    assertThat(relay.table.takeUncertainPorts()).isEmpty();
+  }
+
+  @Test
+  void client_withANewDuid_isNotHiddenByItsOldLease() {
+    grant(1, "a::1", 2, "fe80::1");
+    probeFor(2, "own");
+    grant(2, "a::1", 2, "fe80::1");
+    probeFor(2, "own");
+
+    assertThat(relay.routes()).hasSize(2).allMatch(route -> route.endsWith("dev own"));
+  }
+
+  @Test
+  void route_thatAStrangersAnswerMoved_returnsAtTheClientsNextExchange() {
+    grant(1, "c::1", 7, "fe80::1");
+    probeFor(60, "near1");
+    grant(1, "c::1", 7, "fe80::1");
+    probeFor(1, "near1", "near2");
+
+    assertThat(relay.routes()).containsExactly(ROUTE + "near2");
   }
 
   @Test

@@ -1,8 +1,10 @@
 package bindery.routes;
 
+import bindery.model.Duid;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,13 +24,15 @@ final class RecordingDelegationReceiver implements DelegationReceiver {
   }
 
   @Override
-  public void onAnswer(QuerySubject subject, ClientData data, boolean isFromCluster) {
+  public void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
     onChange(subject, data);
   }
 
   @Override
   public boolean endRound(
-      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete,
+      Map<QuerySubject, Duid> byFallback,
+      Set<QuerySubject> unanswered) {
     return true;
   }
 
