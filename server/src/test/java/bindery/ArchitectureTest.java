@@ -409,8 +409,6 @@ final class ArchitectureTest {
       noClasses()
           .that()
           .doNotBelongToAnyOf(BackgroundRunner.class)
-          .and()
-          .haveNameNotMatching(".*\\.(FeedStream|LeaseFileTailer|HaFeed)")
           .should()
           .dependOnClassesThat()
           .belongToAnyOf(
@@ -425,8 +423,6 @@ final class ArchitectureTest {
       noClasses()
           .that()
           .doNotHaveFullyQualifiedName("bindery.leasequery.tcp.ConnectionHandler")
-          .and()
-          .haveNameNotMatching(".*\\.FeedStream")
           .should()
           .callMethodWhere(callsMethodNamed("schedule(AtFixedRate|WithFixedDelay)"))
           .because("BackgroundRunner repeats a task even after it has thrown");
