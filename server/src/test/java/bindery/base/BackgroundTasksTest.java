@@ -4,10 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.UnreachableException;
+import bindery.feeder.tail.LeaseFileTailer;
+import bindery.feeder.tail.TailerOptions;
+import bindery.kea.FakeCluster;
+import bindery.kea.KeaTailerFactory;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.csv.KeaCsvRows;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.model.Duid;
 import bindery.model.HostPort;
@@ -24,8 +31,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -34,7 +43,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Makes the periodic tasks of a real node and its Kea connector throw. */
+/** Makes the periodic tasks of a real node, its Kea connector and a lease file feeder throw. */
 final class BackgroundTasksTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -96,6 +105,60 @@ final class BackgroundTasksTest {
       node.reload();
       await().atMost(TIMEOUT).until(() -> linesWith("event=kea_reconciled") > reconciliations);
     }
+  }
+
+  @Test
+  void tailer_everyTaskThrows_keepsFeedingUntilItsStreamLosesATimer() throws Exception {
+    Set<String> tasks =
+        Set.of(
+            "feed-progress",
+            "cluster-level",
+            "unfed-grants",
+            "kea-links",
+            "kea-probe",
+            "source-changes");
+    try (FakeCluster cluster = new FakeCluster();
+        ServerList servers = new ServerList(List.of(cluster.address()));
+        BackgroundRunner thread = new BackgroundRunner("tailer")) {
+      LeaseFileTailer tailer = tailer(servers);
+      FutureTask<Boolean> run =
+          new FutureTask<>(
+              () -> {
+                tailer.run();
+                return true;
+              });
+      var unused = thread.schedule("tailer", Duration.ZERO, run::run);
+      await().atMost(TIMEOUT).until(tailer::isCaughtUp);
+
+      awaitRuns(tasks, /* failing= */ tasks);
+      awaitRuns(tasks, /* failing= */ Set.of());
+      assertThat(tasks).filteredOn(name -> linesWith("task=" + name + " ") == 0).isEmpty();
+      assertThat(run).isNotDone();
+
+      awaitRuns(Set.of("feed-timeout"), /* failing= */ Set.of("feed-timeout"));
+      assertThat(run)
+          .failsWithin(TIMEOUT)
+          .withThrowableThat()
+          .withMessageContaining("task=feed-timeout");
+    }
+  }
+
+  private LeaseFileTailer tailer(ServerList servers) {
+    Path leases = KeaCsvRows.write(directory.resolve("leases.csv"));
+    return KeaTailerFactory.create(
+        new TailerOptions(
+            "kea1", "kea-csv", leases, true, Duration.ofMillis(50), Optional.empty(), TIMEOUT),
+        new KeaConfigMonitor(
+            Optional.of(directory.resolve("socket")),
+            Optional.empty(),
+            List.of(),
+            Map.of(),
+            System::nanoTime),
+        /* sendsHeartbeats= */ true,
+        servers,
+        servers,
+        line -> {},
+        links -> {});
   }
 
   private static void awaitRuns(Set<String> awaited, Set<String> failing) {
