@@ -8,9 +8,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.Router;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -38,6 +41,9 @@ final class RelayKindsRun {
     oneAddressOnTwoPorts();
     twoRoutedRelays();
     dhcpdLeases();
+    unusualPortNames();
+    javaUpdate(relay.router(), 8);
+    javaUpdate(relay.routerFromMainPackage(), 9);
     moves(5, 2, "--link 2001:db8:5::1 --link 2001:db8:6::1", "mode=subscriptions");
     moves(20, MANY, "", "mode=shared_subscription");
   }
@@ -96,6 +102,70 @@ final class RelayKindsRun {
     assertThat(relay.router().routes()).isEmpty();
     relay.router().stop();
     relay.ip("link delete port4\n");
+  }
+
+  // ip -batch cannot create these ports, and this JVM's locale may be unable to name them.
+  private void unusualPortNames() throws Exception {
+    List<String> names = List.of("a#b", "\"q", "'s", "b\\0303\\0274ro", "l\\0374x", "c\\0001x");
+    String link = "2001:db8:7::1";
+    relay.ip(port("plain", 70, link + "/64"));
+    List<String> leases = new ArrayList<>();
+    for (int i = 0; i < names.size(); i++) {
+      String script =
+          "ip link add name \"$(printf %b \"$1\")\" index $2 up type veth peer name cpe$2 index 1$2"
+              + " && ip link set cpe$2 up";
+      SystemCommands.run(List.of("sh", "-c", script, "sh", names.get(i), "7" + (i + 1)));
+      byte[] name =
+          names
+              .get(i)
+              .replace("\\0", "\\")
+              .translateEscapes()
+              .getBytes(StandardCharsets.ISO_8859_1);
+      leases.add(
+          relay.put(
+              71 + i,
+              "3fff:7:%d00::/56".formatted(i + 1),
+              hop(0, link, "fe80::7", interfaceId(name))));
+    }
+    relay.feed(leases);
+
+    RestartableProcess service = relay.startRoutes("");
+    service.awaitLog("event=routes_complete routes=6 added=6 ");
+    for (int i = 1; i <= names.size(); i++) {
+      String script = "ip -6 route show dev if7$1 proto 154 | cut -d ' ' -f 1";
+      assertThat(SystemCommands.output(List.of("sh", "-c", script, "sh", String.valueOf(i))))
+          .isEqualToIgnoringNewLines("3fff:7:%d00::/56".formatted(i));
+    }
+    assertThat(service.stop()).isZero();
+    relay.startRoutes("").awaitLog("event=routes_complete routes=6 added=0 replaced=0 removed=0 ");
+    relay.router().stop();
+    for (int i = 1; i <= names.size(); i++) {
+      relay.ip("link delete cpe7" + i + "\n");
+    }
+    relay.ip("link delete plain\n");
+  }
+
+  // After an update, Java's helper for starting child processes refuses the JVM that still runs.
+  private void javaUpdate(Router router, int number) throws Exception {
+    String link = "2001:db8:" + number + "::1";
+    String prefix = "3fff:" + number + "::/56";
+    relay.ip(port("access", 80, link + "/64"));
+    RestartableProcess service = router.start();
+    service.kill();
+    service.wrap(List.of("unshare", "--mount")); // Only the service must see the update.
+    service.start();
+    service.awaitLog("event=routes_complete");
+    Path java = Path.of("/proc", String.valueOf(service.pid()), "exe").toRealPath();
+    Path helper = java.resolveSibling("../lib/jspawnhelper").normalize();
+    SystemCommands.run(
+        "nsenter -t %d -m mount --bind /bin/false %s".formatted(service.pid(), helper));
+
+    relay.feed(List.of(relay.put(number, prefix, hop(0, link, "fe80::8", ""))));
+
+    router.awaitRoutes(List.of(prefix + " via fe80::8 dev access"));
+    assertThat(service.log()).doesNotContain("event=kernel_routes_failed", "DEPRECATED");
+    router.stop();
+    relay.ip("link delete access\n");
   }
 
   // The path has three relays: one towards the server, this host, and one on the client's link.

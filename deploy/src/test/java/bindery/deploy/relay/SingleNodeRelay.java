@@ -45,6 +45,11 @@ final class SingleNodeRelay {
     return router;
   }
 
+  /** Returns another router, which always uses the launcher of the main package. */
+  Router routerFromMainPackage() {
+    return new Router(testbed, "main-relay", List.of(node.leasequeryAddress()));
+  }
+
   /** Writes a file, and returns its path. */
   String write(String name, String text) throws IOException {
     return Files.writeString(testbed.directory().resolve(name), text).toString();

@@ -129,7 +129,7 @@ final class KernelRouteSync {
       return;
     }
     hasRefused = true;
-    refused.forEach(refusal -> plan.markRefused(refusal.prefix()));
+    refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     if (warningLimit.admits()) {
       LOG.warn(
           "event=routes_refused count={} the kernel refused route changes; retrying in 10 s. The"

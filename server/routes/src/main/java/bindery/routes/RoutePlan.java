@@ -69,34 +69,48 @@ public final class RoutePlan {
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
-  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
+  @GuardedBy("this")
+  private final CompactRouteMap table = new CompactRouteMap();
 
-  @GuardedBy("this") private final PrefixLengths lengths = new PrefixLengths();
+  @GuardedBy("this")
+  private final PrefixLengths lengths = new PrefixLengths();
 
-  @GuardedBy("this") private boolean hasNewClaims;
+  @GuardedBy("this")
+  private boolean hasNewClaims;
 
   // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Route> misplaced = new ArrayDeque<>();
 
-  @GuardedBy("this") private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
 
-  @GuardedBy("this") private int conflictCount;
+  @GuardedBy("this")
+  private int conflictCount;
 
-  @GuardedBy("this") private ForeignRouteSet foreign = new ForeignRouteSet();
+  @GuardedBy("this")
+  private ForeignRouteSet foreign = new ForeignRouteSet();
 
-  @GuardedBy("this") private ForeignRouteSet foreignBeingRead = foreign;
+  @GuardedBy("this")
+  private ForeignRouteSet foreignBeingRead = foreign;
 
-  @GuardedBy("this") private boolean needsReread;
+  @GuardedBy("this")
+  private boolean needsReread;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private long added;
+  @GuardedBy("this")
+  private long added;
 
-  @GuardedBy("this") private long replaced;
+  @GuardedBy("this")
+  private long replaced;
 
-  @GuardedBy("this") private long removed;
+  @GuardedBy("this")
+  private long removed;
 
-  @GuardedBy("this") private long refused;
+  @GuardedBy("this")
+  private long refused;
 
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
@@ -104,7 +118,7 @@ public final class RoutePlan {
    * @param routes routes known to be in the kernel
    * @param wanted routes that the kernel should have
    * @param conflicts prefixes with a foreign route that points elsewhere
-   * @param failing routes that are missing because the kernel refused them
+   * @param failing routes whose addition or replacement the kernel refused
    * @param heldBack routes that the last full answer lacked, kept because of the remove limit
    * @param replaced routes whose next hop, interface or expiry was changed
    * @param refused changes that the kernel refused
@@ -180,14 +194,16 @@ public final class RoutePlan {
     return true;
   }
 
-  @GuardedBy("this") private void checkForeign(int row, Route route) {
+  @GuardedBy("this")
+  private void checkForeign(int row, Route route) {
     if (foreign.contains(route)) {
       table.setFlags(row, FOREIGN);
       needsReread = true;
     }
   }
 
-  @GuardedBy("this") private void claim(int row, long validLifetime) {
+  @GuardedBy("this")
+  private void claim(int row, long validLifetime) {
     int expiry = expiryOf(validLifetime);
     if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
       table.setExpiry(row, expiry);
@@ -283,7 +299,8 @@ public final class RoutePlan {
 
   // The longest match wins, so a held route inside a reported prefix would take that client's
   // traffic.
-  @GuardedBy("this") private void endShadowingRoutes(int now) {
+  @GuardedBy("this")
+  private void endShadowingRoutes(int now) {
     CompactRouteMap rows = table;
     hasNewClaims = false;
     heldBack = 0;
@@ -319,7 +336,8 @@ public final class RoutePlan {
     return devices;
   }
 
-  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
+  @GuardedBy("this")
+  private boolean isMissing(int row, Predicate<String> isCovered) {
     return !table.hasFlag(row, CLAIMED)
         && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
   }
@@ -420,9 +438,10 @@ public final class RoutePlan {
           removed++;
         }
         table.remove(row);
-      } else if (table.hasFlag(row, INSTALLED)
-          ? table.hasFlag(row, STALE)
-          : !table.hasFlag(row, FOREIGN | REFUSED)) {
+      } else if (!table.hasFlag(row, REFUSED)
+          && (table.hasFlag(row, INSTALLED)
+              ? table.hasFlag(row, STALE)
+              : !table.hasFlag(row, FOREIGN))) {
         changes.add(change(row, now));
         table.setFlags(row, INSTALLED);
         table.clearFlags(row, STALE);
@@ -431,7 +450,8 @@ public final class RoutePlan {
     return changes;
   }
 
-  @GuardedBy("this") private RouteChange change(int row, int now) {
+  @GuardedBy("this")
+  private RouteChange change(int row, int now) {
     boolean isInstalled = table.hasFlag(row, INSTALLED);
     if (isInstalled) {
       replaced++;
@@ -445,16 +465,20 @@ public final class RoutePlan {
   }
 
   /**
-   * Records that the kernel refused the change for a prefix. It is retried after the next read of
-   * the kernel's routes, which reveals any conflict.
+   * Records that the kernel refused a change. It is retried after the next read of the kernel's
+   * routes, which reveals any conflict. After a refused replacement, the kernel still has the old
+   * route, which must be removed when the lease ends.
    */
-  synchronized void markRefused(Ipv6Prefix prefix) {
+  synchronized void markRefused(RouteChange.Kind kind, Ipv6Prefix prefix) {
     refused++;
     int row = table.find(prefix);
-    if (row >= 0) {
-      table.clearFlags(row, INSTALLED);
-      table.setFlags(row, REFUSED);
+    if (row < 0 || kind == RouteChange.Kind.REMOVE) {
+      return;
     }
+    if (kind == RouteChange.Kind.ADD) {
+      table.clearFlags(row, INSTALLED);
+    }
+    table.setFlags(row, STALE | REFUSED);
   }
 
   /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */

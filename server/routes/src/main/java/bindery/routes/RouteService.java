@@ -60,7 +60,7 @@ public final class RouteService implements AutoCloseable {
     LongSupplier nanos = () -> System.nanoTime() - startNanos;
     IntSupplier seconds = () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
     interfaces = InterfaceMonitor.ofThisHost(IpCommand.DEFAULT, nanos);
-    kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol());
+    kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol(), interfaces);
     RouteCalculator calculator =
         new RouteCalculator(options.rules(), options.device(), options.table(), interfaces);
     if (options.scope().relays().isEmpty()) {
@@ -262,7 +262,8 @@ public final class RouteService implements AutoCloseable {
     prober.settle();
     delegations.logProbeResults();
     var unusedRefusals =
-        new DryRunRoutes(kernel, out, options.protocol()).change(plan::takeChanges);
+        new DryRunRoutes(kernel, out, options.protocol(), interfaces.get())
+            .change(plan::takeChanges);
     return round.answered.isEmpty() ? round.failure() : Optional.empty();
   }
 

@@ -77,15 +77,15 @@ public final class FakeKernelRoutes implements KernelRoutes {
     List<Refusal> refusals = new ArrayList<>();
     for (List<RouteChange> changes = next.apply(2); !changes.isEmpty(); changes = next.apply(2)) {
       for (RouteChange change : changes) {
-        lines.add(change.toBatchLine(PROTOCOL));
+        lines.add(change.toBatchLine(PROTOCOL, RouteSamples.host()));
         Ipv6Prefix prefix = change.route().prefix();
         Key key = new Key(prefix, RouteChange.METRIC, change.route().table());
         if (errorsByPrefix.containsKey(prefix)) {
-          refusals.add(new Refusal(prefix, errorsByPrefix.get(prefix)));
+          refusals.add(new Refusal(change.kind(), prefix, errorsByPrefix.get(prefix)));
         } else if (change.kind() == RouteChange.Kind.REMOVE) {
           routes.remove(key);
         } else if (change.kind() == RouteChange.Kind.ADD && routes.containsKey(key)) {
-          refusals.add(new Refusal(prefix, "File exists"));
+          refusals.add(new Refusal(change.kind(), prefix, "File exists"));
         } else {
           routes.put(
               key, new KernelRoute(change.route(), PROTOCOL, RouteChange.METRIC, change.expires()));

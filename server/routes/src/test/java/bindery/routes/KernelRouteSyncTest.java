@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 /** Tests when the kernel's routes are read, and how failures are retried. */
 final class KernelRouteSyncTest {
   private static final String ONE = "3fff:0:100::/56 via fe80::1 dev eth1";
+  private static final String MOVED = "3fff:0:100::/56 via fe80::1 dev eth2";
   private static final String TWO = "3fff:0:200::/56 via fe80::2 dev eth1";
 
   private final FakeKernelRoutes kernel = new FakeKernelRoutes();
@@ -93,6 +94,44 @@ final class KernelRouteSyncTest {
     kernel.errorsByPrefix.clear();
     syncAfter(1);
     assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+  }
+
+  private void refuseReplacement() throws IOException {
+    plan.put(route(ONE), 7_200);
+    kernelSync.sync();
+    kernel.errorsByPrefix.put(route(ONE).prefix(), "Nexthop device is not up.");
+    plan.put(route(MOVED), 7_200);
+    kernelSync.sync();
+    kernel.errorsByPrefix.clear();
+  }
+
+  @Test
+  void replacement_refused_isRetriedAfterTenSeconds() throws IOException {
+    refuseReplacement();
+    syncAfter(9);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+
+    syncAfter(1);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(MOVED);
+  }
+
+  @Test
+  void replacement_refused_leavesNoRouteWhenTheLeaseEnds() throws IOException {
+    refuseReplacement();
+    plan.remove(route(ONE).prefix());
+    syncAfter(1);
+
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).isEmpty();
+  }
+
+  @Test
+  void replacement_refused_doesNotDelayTheNextOne() throws IOException {
+    refuseReplacement();
+    String next = "3fff:0:100::/56 via fe80::3 dev eth3";
+    plan.put(route(next), 7_200);
+    syncAfter(1);
+
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(next);
   }
 
   @Test

@@ -40,7 +40,9 @@ final class RoutePipelineFixture {
   /** Applies the plan, and returns the kernel's routes. */
   List<String> routes() {
     try {
-      kernel.change(plan::takeChanges).forEach(refusal -> plan.markRefused(refusal.prefix()));
+      kernel
+          .change(plan::takeChanges)
+          .forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -47,7 +47,9 @@ final class RoutePlanTest {
   /** Applies the pending changes and returns them. */
   private List<String> changes() throws IOException {
     kernel.lines.clear();
-    kernel.change(plan::takeChanges).forEach(refusal -> plan.markRefused(refusal.prefix()));
+    kernel
+        .change(plan::takeChanges)
+        .forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     return List.copyOf(kernel.lines);
   }
 

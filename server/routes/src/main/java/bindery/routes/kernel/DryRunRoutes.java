@@ -7,7 +7,8 @@ import java.util.function.Consumer;
 import java.util.function.IntFunction;
 
 /** Reads the kernel's routes, but prints route changes instead of applying them. */
-public record DryRunRoutes(KernelRoutes kernel, PrintWriter out, int protocol)
+public record DryRunRoutes(
+    KernelRoutes kernel, PrintWriter out, int protocol, InterfaceSnapshot host)
     implements KernelRoutes {
   private static final int CHUNK = 1_024;
 
@@ -21,7 +22,7 @@ public record DryRunRoutes(KernelRoutes kernel, PrintWriter out, int protocol)
     for (List<RouteChange> changes = next.apply(CHUNK);
         !changes.isEmpty();
         changes = next.apply(CHUNK)) {
-      changes.forEach(change -> out.println(change.toBatchLine(protocol)));
+      changes.forEach(change -> out.println(change.toBatchLine(protocol, host)));
     }
     return List.of();
   }

@@ -3,6 +3,7 @@ package bindery.routes.kernel;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Describes one network interface of this host.
@@ -45,6 +46,23 @@ public record HostInterface(
 
   public HostInterface {
     addresses = List.copyOf(addresses);
+  }
+
+  /** Returns the word that identifies this interface in a line for {@code ip -batch}. */
+  String batchName() {
+    return batchName(name, index);
+  }
+
+  /**
+   * Returns the name if {@code ip -batch} reads it literally. A batch cannot escape {@code #}, and
+   * an unmatched quote ends it. For such names, this returns {@code if} and the index, which ip
+   * accepts if no interface has that name. The leading zeros prevent a match with a name such as
+   * if7.
+   */
+  static String batchName(String name, int index) {
+    return name.chars().allMatch(c -> c > ' ' && c <= '~' && "#\"'\\".indexOf(c) < 0)
+        ? name
+        : String.format(Locale.ROOT, "if%06d", index);
   }
 
   /** Returns whether routes to clients can use this interface now. */

@@ -139,6 +139,14 @@ public final class InterfaceSnapshot {
     return Optional.ofNullable(byName.get(name));
   }
 
+  /**
+   * Returns the word for an interface in a line for {@code ip -batch}. No interface has index 0, so
+   * ip refuses the line if the interface has disappeared.
+   */
+  String batchName(String name) {
+    return HostInterface.batchName(name, findByName(name).map(HostInterface::index).orElse(0));
+  }
+
   /** Returns the routing table of an interface; the main table if there is no such interface. */
   public long table(String name) {
     return findByName(name).map(HostInterface::table).orElse(Route.MAIN_TABLE);
@@ -153,7 +161,7 @@ public final class InterfaceSnapshot {
 
   /** Returns the interface whose name is this Interface-ID. */
   public Optional<HostInterface> findByNameId(Bytes interfaceId) {
-    return findByName(new String(interfaceId.toArray(), StandardCharsets.ISO_8859_1));
+    return findByName(new String(interfaceId.toArray(), StandardCharsets.UTF_8));
   }
 
   /** Returns the interface whose index is this Interface-ID, in host byte order. */

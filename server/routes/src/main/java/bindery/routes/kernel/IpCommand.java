@@ -1,9 +1,13 @@
 package bindery.routes.kernel;
 
 import bindery.base.DaemonThreads;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /** Runs iproute2's {@code ip} as a child process, with the arguments after the given prefix. */
 public record IpCommand(List<String> commandPrefix) {
@@ -21,9 +26,26 @@ public record IpCommand(List<String> commandPrefix) {
 
   private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(2);
 
+  // Java reports ENOENT as "error=2", or since version 25 as "error: 2".
+  private static final Pattern NOT_FOUND = Pattern.compile("error(=|: )2\\b");
+
+  private static final JsonFactory JSON =
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
+          .enable(JsonReadFeature.ALLOW_BACKSLASH_ESCAPING_ANY_CHARACTER)
+          .build();
+
   /** Parses standard output, and closes it. */
   interface Parser {
     void parse(InputStream in) throws IOException;
+  }
+
+  /**
+   * Returns a parser for the output of {@code ip -j}. The command copies the bytes of interface
+   * names and aliases into it, so the parser accepts control characters and replaces invalid UTF-8.
+   */
+  static JsonParser jsonParser(InputStream in) throws IOException {
+    return JSON.createParser(new InputStreamReader(in, StandardCharsets.UTF_8));
   }
 
   /** Starts a process, which is killed after two minutes. */
@@ -44,11 +66,12 @@ public record IpCommand(List<String> commandPrefix) {
                   });
       return process;
     } catch (IOException e) {
+      String expected =
+          NOT_FOUND.matcher(String.valueOf(e.getMessage())).find()
+              ? "iproute2: apt-get install iproute2"
+              : "permission to run it, and enough memory and processes; if Java was updated, restart this service";
       throw new IOException(
-          "cannot run the ip command: "
-              + e.getMessage()
-              + " (expected iproute2: apt-get install iproute2)",
-          e);
+          "cannot run the ip command: " + e.getMessage() + " (expected " + expected + ")", e);
     }
   }
 

@@ -1,7 +1,6 @@
 package bindery.routes.kernel;
 
 import bindery.model.Ipv6Address;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
@@ -10,14 +9,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
 
 /** Reads network interfaces from {@code ip}. Java's own API knows neither VRFs nor PPP. */
 public final class IpInterfaceReader {
-  private static final JsonFactory JSON = new JsonFactory();
-
-  // Printable ASCII, without the characters that ip -batch takes for comments and quoting.
-  private static final Pattern USABLE_NAME = Pattern.compile("[!-~&&[^#\"'\\\\]]+");
 
   private IpInterfaceReader() {}
 
@@ -28,14 +22,11 @@ public final class IpInterfaceReader {
     links.stream()
         .filter(link -> link.kind.equals("vrf"))
         .forEach(link -> vrfs.put(link.name, link.table));
-    return links.stream()
-        .filter(link -> USABLE_NAME.matcher(link.name).matches())
-        .map(link -> link.device(vrfs))
-        .toList();
+    return links.stream().map(link -> link.device(vrfs)).toList();
   }
 
   private static void parse(InputStream in, List<Link> links) throws IOException {
-    try (JsonParser json = JSON.createParser(in)) {
+    try (JsonParser json = IpCommand.jsonParser(in)) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
       }

@@ -2,7 +2,6 @@ package bindery.routes.kernel;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
@@ -22,7 +21,6 @@ import java.util.function.Consumer;
  * absent if a route has none or several.
  */
 final class IpRouteParser {
-  private static final JsonFactory JSON = new JsonFactory();
   private static final int BOOT = 3;
   private static final String DEFAULT = "default";
 
@@ -36,7 +34,7 @@ final class IpRouteParser {
    */
   static void read(InputStream in, Consumer<KernelRoute> receiver, Consumer<String> skipped)
       throws IOException {
-    try (JsonParser json = JSON.createParser(in)) {
+    try (JsonParser json = IpCommand.jsonParser(in)) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
       }

@@ -9,11 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,8 +40,10 @@ public final class IpRoutes implements KernelRoutes {
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
   private final IpCommand ip;
   private final int protocol;
+  private final Supplier<InterfaceSnapshot> interfaces;
 
-  public IpRoutes(IpCommand ip, int protocol) {
+  public IpRoutes(IpCommand ip, int protocol, Supplier<InterfaceSnapshot> interfaces) {
+    this.interfaces = interfaces;
     this.ip = ip;
     this.protocol = protocol;
   }
@@ -79,14 +81,14 @@ public final class IpRoutes implements KernelRoutes {
     Process process = ip.start("-6", "-force", "-batch", "-");
     CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
     List<Ipv6Prefix> submitted = new ArrayList<>();
-    BitSet removed = new BitSet();
+    List<RouteChange.Kind> kinds = new ArrayList<>();
     IOException failure = null;
     try (Writer lines = process.outputWriter(StandardCharsets.US_ASCII)) {
       while (!changes.isEmpty()) {
         for (RouteChange change : changes) {
-          removed.set(submitted.size(), change.kind() == RouteChange.Kind.REMOVE);
+          kinds.add(change.kind());
           submitted.add(change.route().prefix());
-          lines.write(change.toBatchLine(protocol));
+          lines.write(change.toBatchLine(protocol, interfaces.get()));
           lines.write('\n');
         }
         changes = next.apply(Math.min(CHUNK, LINES_MAX - submitted.size()));
@@ -99,19 +101,21 @@ public final class IpRoutes implements KernelRoutes {
       throw new IOException(
           "the ip command could not change routes: " + errorOutput.trailingMessage(), failure);
     }
-    return refusals(errorOutput, submitted, removed);
+    return refusals(errorOutput, submitted, kinds);
   }
 
   private static List<Refusal> refusals(
-      IpBatchErrors errors, List<Ipv6Prefix> submitted, BitSet removed) throws IOException {
+      IpBatchErrors errors, List<Ipv6Prefix> submitted, List<RouteChange.Kind> kinds)
+      throws IOException {
     List<Refusal> refusals = new ArrayList<>();
     errors
         .reasons()
         .forEach(
             (line, reason) -> {
               if (line <= submitted.size()
-                  && !(removed.get(line - 1) && reason.equals(NO_SUCH_ROUTE))) {
-                refusals.add(new Refusal(submitted.get(line - 1), reason));
+                  && !(kinds.get(line - 1) == RouteChange.Kind.REMOVE
+                      && reason.equals(NO_SUCH_ROUTE))) {
+                refusals.add(new Refusal(kinds.get(line - 1), submitted.get(line - 1), reason));
               }
             });
     if (refusals.stream().anyMatch(refusal -> refusal.reason().equals(FORBIDDEN))) {

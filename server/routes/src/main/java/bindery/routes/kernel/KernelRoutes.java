@@ -8,7 +8,7 @@ import java.util.function.IntFunction;
 
 /** Reads and changes the kernel's IPv6 routes in all routing tables. Not thread-safe. */
 public interface KernelRoutes {
-  record Refusal(Ipv6Prefix prefix, String reason) {}
+  record Refusal(RouteChange.Kind kind, Ipv6Prefix prefix, String reason) {}
 
   /** Reads all routes, including foreign ones. A failure may come after some were received. */
   void read(Consumer<KernelRoute> receiver) throws IOException;

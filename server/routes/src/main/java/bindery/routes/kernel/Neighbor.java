@@ -4,9 +4,9 @@ import bindery.model.Ipv6Address;
 
 /** Identifies a link-local address on one interface. */
 public record Neighbor(Ipv6Address address, HostInterface port) {
-  /** Returns the syntax of iproute2: {@code fe80::1 dev eth1}. */
+  /** Returns the syntax of {@code ip -batch}: {@code fe80::1 dev eth1}. */
   @Override
   public String toString() {
-    return address + " dev " + port.name();
+    return address + " dev " + port.batchName();
   }
 }

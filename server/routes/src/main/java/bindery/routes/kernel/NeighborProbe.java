@@ -1,6 +1,5 @@
 package bindery.routes.kernel;
 
-import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
@@ -44,7 +43,6 @@ public record NeighborProbe(IpCommand ip) {
   private static final long WAIT_MILLIS = 800;
   private static final int CHANGE_ATTEMPTS = 3;
   private static final int DISCARD_PORT = 9;
-  private static final JsonFactory JSON = new JsonFactory();
   private static final Pattern TABLE_USAGE =
       Pattern.compile("(?s)thresh3 (\\d+).*? entries (\\d+)");
   private static final int TABLE_HEADER_BYTES = 1_024;
@@ -140,7 +138,8 @@ public record NeighborProbe(IpCommand ip) {
 
   private Map<Neighbor, String> readStates(Set<Neighbor> neighbors) throws IOException {
     Map<String, Neighbor> wanted = new HashMap<>();
-    neighbors.forEach(neighbor -> wanted.put(neighbor.toString(), neighbor));
+    neighbors.forEach(
+        neighbor -> wanted.put(neighbor.address() + " dev " + neighbor.port().name(), neighbor));
     Map<Neighbor, String> states = new HashMap<>();
     ip.list(
         "neighbors",
@@ -159,7 +158,7 @@ public record NeighborProbe(IpCommand ip) {
   private static void parse(
       InputStream in, Map<String, Neighbor> wanted, Map<Neighbor, String> states)
       throws IOException {
-    try (JsonParser json = JSON.createParser(in)) {
+    try (JsonParser json = IpCommand.jsonParser(in)) {
       if (json.nextToken() != JsonToken.START_ARRAY) {
         throw new IOException("the output is not JSON (expected " + IpCommand.VERSION + ")");
       }

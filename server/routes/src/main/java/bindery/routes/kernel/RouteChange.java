@@ -32,12 +32,16 @@ public record RouteChange(Kind kind, Route route, long expires) {
    *
    * @param protocol the routing protocol number of this program's routes; other routes are never
    *     removed
+   * @param host supplies the index of an interface whose name cannot be written in a batch
    */
-  public String toBatchLine(int protocol) {
+  public String toBatchLine(int protocol, InterfaceSnapshot host) {
+    String device = host.batchName(route.device());
     return "route "
         + kind.keyword
         + " "
-        + (kind == Kind.REMOVE ? route.prefix() + route.tableArgument() : route.toString())
+        + route.prefix()
+        + (kind == Kind.REMOVE ? "" : " via " + route.nextHop() + " dev " + device)
+        + route.tableArgument()
         + " proto "
         + protocol
         + " metric "

@@ -104,6 +104,7 @@ final class InterfaceSnapshotTest {
         .containsExactly(
             RouteSamples.device("cust", 2, HostInterface.Kind.LOOPBACK, 10),
             RouteSamples.device("ppp0", 3, HostInterface.Kind.PPP, 10, "2001:db8::1/64"),
+            port("a#b", 4),
             port("eth0", 5),
             RouteSamples.device("eth1", 6, HostInterface.Kind.MEMBER, Route.MAIN_TABLE),
             RouteSamples.device("dummy0", 7, HostInterface.Kind.DUMMY, Route.MAIN_TABLE),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.routes.RoutePlan;
+import bindery.routes.RouteSamples;
 import bindery.routes.kernel.KernelRoutes.Refusal;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -121,7 +122,7 @@ final class IpRoutesTest {
 
   /** Runs this script in place of {@code ip}. */
   private static IpRoutes shell(String script) {
-    return new IpRoutes(new IpCommand(List.of("sh", "-c", script, "ip")), 154);
+    return new IpRoutes(new IpCommand(List.of("sh", "-c", script, "ip")), 154, RouteSamples::host);
   }
 
   private static RoutePlan plan(String... routes) {
@@ -179,14 +180,35 @@ final class IpRoutesTest {
         .hasMessageContaining("Cannot open netlink socket");
     assertThatThrownBy(
             () ->
-                new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154)
+                new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154, RouteSamples::host)
                     .change(plan(ONE)::takeChanges))
         .hasMessageContaining("apt-get install iproute2");
   }
 
   @Test
+  void start_whenAnInstalledProgramCannotRun_doesNotAdviseInstallingIt() {
+    assertThatThrownBy(() -> new IpCommand(List.of("/dev/null")).start())
+        .hasMessageContaining("permission to run it")
+        .hasMessageNotContaining("iproute2");
+  }
+
+  @Test
+  void batchLine_forANameThatABatchCannotHold_usesTheIndex() {
+    InterfaceSnapshot host = RouteSamples.host(RouteSamples.port("a#b", 7));
+    RouteChange change =
+        new RouteChange(RouteChange.Kind.ADD, route("3fff::/56 via fe80::1 dev a#b"), 60);
+
+    assertThat(change.toBatchLine(154, host)).contains(" dev if000007 proto 154 ");
+    assertThat(change.toBatchLine(154, RouteSamples.host())).contains(" dev if000000 proto 154 ");
+    assertThat(new Neighbor(change.route().nextHop(), host.devices().get(0)))
+        .hasToString("fe80::1 dev if000007");
+  }
+
+  @Test
   void change_empty_startsNoProcess() throws IOException {
-    assertThat(new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154).change(plan()::takeChanges))
+    assertThat(
+            new IpRoutes(new IpCommand(List.of("/no/such/ip")), 154, RouteSamples::host)
+                .change(plan()::takeChanges))
         .isEmpty();
   }
 
@@ -216,7 +238,7 @@ final class IpRoutesTest {
 
   @Test
   void count_onThisHost_isReadable() throws IOException {
-    assertThat(new IpRoutes(IpCommand.DEFAULT, 154).count()).isNotNegative();
+    assertThat(new IpRoutes(IpCommand.DEFAULT, 154, RouteSamples::host).count()).isNotNegative();
   }
 
   @Test
