@@ -337,12 +337,13 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Estimates the median valid lifetime of the leases that were live at a time, by source id.
-   * Blocks while it reads a sample; see {@link LifetimeSampler}.
+   * Estimates the shortest common valid lifetime of the leases that were live at a time, by source
+   * id. Blocks while it reads a sample; see {@link LifetimeSampler}.
    */
-  public synchronized Map<Integer, Duration> usualLifetimes(ClusterTime liveAt) {
+  public synchronized Map<Integer, Duration> shortestCommonLifetimes(ClusterTime liveAt) {
     checkOpen();
-    return LifetimeSampler.medianBySource(pinned, clocks().earliestServerTime(liveAt.second()));
+    return LifetimeSampler.shortestCommonBySource(
+        pinned, clocks().earliestServerTime(liveAt.second()));
   }
 
   /** Returns the unfinished jobs, oldest first. */

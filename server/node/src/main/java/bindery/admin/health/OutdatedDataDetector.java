@@ -13,9 +13,9 @@ import java.util.Map;
  * DHCPv6 server. That server's answers can be incomplete, so a stopped feeder alone is not enough.
  *
  * <p>A source is outdated if it is silent, or if its feeders have been gone for a quarter of its
- * usual valid lifetime. Clients normally renew by half of the lifetime, so the stored lease of an
- * active client has not expired by then. A connected feeder may be quiet for longer than that
- * quarter, between two heartbeats.
+ * shortest common valid lifetime. Clients normally renew by half of the lifetime, so the stored
+ * lease of an active client has not expired by then. A connected feeder may be quiet for longer
+ * than that quarter, between two heartbeats.
  *
  * <p>Thread-safe. A check samples the stored lifetimes only after the stopped sources have changed.
  */
@@ -37,7 +37,7 @@ public final class OutdatedDataDetector {
     if (notYetSilent.isEmpty()) {
       return true;
     }
-    Map<Integer, Duration> lifetimes = usualLifetimes(view, notYetSilent);
+    Map<Integer, Duration> lifetimes = sampleLifetimes(view, notYetSilent);
     for (Source source : notYetSilent) {
       Duration lifetime = lifetimes.get(source.getId());
       long limitMillis = 1_000L * view.effectiveSettings().getSourceSilentAfterSeconds();
@@ -51,11 +51,12 @@ public final class OutdatedDataDetector {
     return true;
   }
 
-  private synchronized Map<Integer, Duration> usualLifetimes(StoreView view, List<Source> sources) {
+  private synchronized Map<Integer, Duration> sampleLifetimes(
+      StoreView view, List<Source> sources) {
     if (!sources.equals(sampledSources)) {
       long firstStop =
           sources.stream().mapToLong(source -> lastReportMillis(view, source)).min().orElseThrow();
-      sampledLifetimes = view.usualLifetimes(new ClusterTime(firstStop));
+      sampledLifetimes = view.shortestCommonLifetimes(new ClusterTime(firstStop));
       sampledSources = sources;
     }
     return sampledLifetimes;

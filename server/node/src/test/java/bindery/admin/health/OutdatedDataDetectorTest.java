@@ -118,14 +118,24 @@ final class OutdatedDataDetectorTest {
     assertOutdatedAfter(300);
   }
 
+  @ParameterizedTest
+  @CsvSource({"60, 40, 150", "6, 4, 150", "500, 11, 150", "500, 10, 900"})
+  void minorityOfShortLeases_setsTheLimitIfItIsCommon(int days, int shorts, int limitSeconds) {
+    grant(1, days, 86_400);
+    grant(2, shorts, 600);
+    store.heartbeat();
+
+    assertOutdatedAfter(limitSeconds);
+  }
+
   @Test
   void moreLinksThanTheSampleHas_areSampledEvenly() {
     for (int link = 1; link <= 300; link++) {
-      grant(link, 1, link <= 120 ? 240 : 1_200);
+      grant(link, 1, link > 270 ? 240 : 1_200);
     }
     store.heartbeat();
 
-    assertOutdatedAfter(300);
+    assertOutdatedAfter(60);
   }
 
   @Test

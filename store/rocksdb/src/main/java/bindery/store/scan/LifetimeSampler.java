@@ -17,7 +17,8 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /**
- * Estimates the usual valid lifetime of each source's leases, as the median of a sample.
+ * Estimates the shortest valid lifetime that is common among each source's leases. It ignores the
+ * shortest {@value #OUTLIERS_MAX} leases of a sample, but at most a fifth of them.
  *
  * <p>The sample has at most {@value #BINDINGS_MAX} bindings from at most {@value #LINKS_MAX} links,
  * so its cost does not depend on the number of leases. Equal stores give equal results.
@@ -25,18 +26,20 @@ import java.util.stream.IntStream;
 public final class LifetimeSampler {
   private static final int BINDINGS_MAX = 10_000;
   private static final int LINKS_MAX = 200;
+  private static final int OUTLIERS_MAX = 10;
+  private static final int OUTLIERS_DIVISOR = 5;
   private static final int UNKNOWN_LINK = 0;
 
   private LifetimeSampler() {}
 
   /**
-   * Returns the median lifetime by source id. Infinite leases need no renewal, and do not count. A
-   * source without a lease in the sample has no entry.
+   * Returns that lifetime by source id. Infinite leases need no renewal, and do not count. A source
+   * without a lease in the sample has no entry.
    *
    * @param liveAt only leases that are live at this time count, in seconds since 2000 by the
    *     servers' clocks
    */
-  public static Map<Integer, Duration> medianBySource(PinnedSnapshot pinned, long liveAt) {
+  public static Map<Integer, Duration> shortestCommonBySource(PinnedSnapshot pinned, long liveAt) {
     Map<Integer, List<Long>> lifetimes = new HashMap<>();
     List<Integer> links = chooseLinks(pinned);
     for (int link : links) {
@@ -50,13 +53,14 @@ public final class LifetimeSampler {
         }
       }
     }
-    Map<Integer, Duration> medians = new HashMap<>();
+    Map<Integer, Duration> shortest = new HashMap<>();
     lifetimes.forEach(
         (source, seconds) -> {
           Collections.sort(seconds);
-          medians.put(source, Duration.ofSeconds(seconds.get(seconds.size() / 2)));
+          int outliers = Math.min(OUTLIERS_MAX, seconds.size() / OUTLIERS_DIVISOR);
+          shortest.put(source, Duration.ofSeconds(seconds.get(outliers)));
         });
-    return medians;
+    return shortest;
   }
 
   // Lifetimes are configured by subnet, so the sample is spread evenly over the links.
