@@ -2,12 +2,12 @@ package bindery.kea.config;
 
 import bindery.kea.syntax.KeaFormatException;
 import bindery.kea.syntax.KeaPrefixParser;
+import bindery.kea.syntax.KeaText;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -66,7 +66,8 @@ public final class KeaConfigReader {
       }
       if (!network.name().isEmpty() && !builder.subnetIds.isEmpty()) {
         builder.add(network.selectors());
-        String name = config.isFromServer() ? decodeEscapedBytes(network.name()) : network.name();
+        String name =
+            config.isFromServer() ? KeaText.decodeJsonString(network.name()) : network.name();
         networks.add(builder.build(linkName(name, location, builder)));
       }
     }
@@ -80,14 +81,6 @@ public final class KeaConfigReader {
     }
     links.addAll(networks);
     return joinByPrefix(links);
-  }
-
-  // Kea's responses escape each byte of UTF-8. The link must get the same name as from the file.
-  private static String decodeEscapedBytes(String name) {
-    String decoded = new String(name.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
-    return name.chars().allMatch(c -> c <= 0xff) && decoded.indexOf(REPLACEMENT_CHARACTER) < 0
-        ? decoded
-        : name;
   }
 
   // Kea accepts one prefix several times if the host bits differ.

@@ -12,12 +12,12 @@ import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaPrefixParser;
+import bindery.kea.syntax.KeaText;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +106,7 @@ final class LeaseRowParser {
         cells.number("pool_id", 0, 0xffff_ffffL, 0),
         cells.text("duid"),
         cells.text("hwaddr"),
-        new String(hostname, StandardCharsets.UTF_8),
+        KeaText.decode(hostname),
         () -> cells.relays(variables));
   }
 

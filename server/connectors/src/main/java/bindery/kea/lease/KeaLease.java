@@ -67,6 +67,14 @@ public record KeaLease(
      * @throws MalformedLeaseException if they do not match the format in {@link RelayInfoParser}
      */
     List<RelayHop> read() throws MalformedLeaseException;
+
+    /**
+     * Returns whether binding variables make the relays differ from Kea's relay data. Only leases
+     * from JSON report this.
+     */
+    default boolean areChangedByVariables() throws MalformedLeaseException {
+      return false;
+    }
   }
 
   /**

@@ -3,11 +3,14 @@ package bindery.kea.lease;
 import bindery.kea.lease.KeaLease.RelaySupplier;
 import bindery.kea.syntax.JsonText;
 import bindery.kea.syntax.KeaPrefixParser;
+import bindery.kea.syntax.KeaText;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.model.UpdateLimits;
+import bindery.v1.RelayHop;
 import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
 
 /**
  * Parses a lease in the JSON format of Kea's commands. Updates between servers carry the expiry
@@ -21,6 +24,19 @@ import com.fasterxml.jackson.databind.JsonNode;
  * }</pre>
  */
 public final class LeaseJsonParser {
+  private record ContextRelays(JsonNode context, RelayVariables variables)
+      implements RelaySupplier {
+    @Override
+    public List<RelayHop> read() throws MalformedLeaseException {
+      return RelayInfoParser.relays(context, variables);
+    }
+
+    @Override
+    public boolean areChangedByVariables() throws MalformedLeaseException {
+      return !read().equals(RelayInfoParser.relays(context, RelayVariables.NONE));
+    }
+  }
+
   private LeaseJsonParser() {}
 
   public static KeaLease parse(JsonNode lease, RelayVariables variables)
@@ -29,8 +45,6 @@ public final class LeaseJsonParser {
       throw new MalformedLeaseException("the lease is not a JSON object");
     }
     long valid = number(lease, "valid-lft", 0, DhcpTime.INFINITY);
-    JsonNode context = lease.path("user-context");
-    RelaySupplier relays = () -> RelayInfoParser.relays(context, variables);
     return new KeaLease(
         key(lease),
         (int) number(lease, "state", KeaLease.STATE_HELD, KeaLease.STATE_REGISTERED),
@@ -42,8 +56,8 @@ public final class LeaseJsonParser {
         lease.has("pool-id") ? number(lease, "pool-id", 0, 0xffff_ffffL) : 0,
         text(lease, "duid"),
         lease.path("hw-address").asText(""),
-        lease.path("hostname").asText(""),
-        relays);
+        KeaText.decodeJsonString(lease.path("hostname").asText("")),
+        new ContextRelays(lease.path("user-context"), variables));
   }
 
   private static long cltt(JsonNode lease, long valid) throws MalformedLeaseException {
