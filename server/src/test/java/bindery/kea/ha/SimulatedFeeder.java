@@ -32,6 +32,8 @@ import java.util.stream.Stream;
 final class SimulatedFeeder implements ClusterFeed {
   private static final Duration WAIT = Duration.ofMillis(20);
 
+  RelayVariables variables = RelayVariables.NONE;
+
   private final HaSimulation simulation;
   private final VirtualScheduler time;
   private final HaContext context;
@@ -47,7 +49,7 @@ final class SimulatedFeeder implements ClusterFeed {
       throws IOException {
     this.simulation = simulation;
     time = simulation.time;
-    context = HaContext.open(options, new PrometheusRegistry(), time, () -> RelayVariables.NONE);
+    context = HaContext.open(options, new PrometheusRegistry(), time, () -> variables);
     session = simulation.cluster.open(options.feeder());
     engine =
         HaEngine.create(

@@ -14,9 +14,15 @@ import java.util.HexFormat;
  * @param number selects the prefix; 1..255
  * @param cltt seconds since 1970
  * @param line selects the remote-ID
+ * @param variableLine selects the remote-ID in the binding variable {@code line}; 0 if there is
+ *     none
  */
-record SimulatedLease(int number, int client, long cltt, int line, State state) {
+record SimulatedLease(int number, int client, long cltt, int line, State state, int variableLine) {
   static final int LIFETIME_SECONDS = 86_400;
+
+  SimulatedLease(int number, int client, long cltt, int line, State state) {
+    this(number, client, cltt, line, state, 0);
+  }
 
   enum State {
     HELD(0),
@@ -55,6 +61,10 @@ record SimulatedLease(int number, int client, long cltt, int line, State state) 
     return new SimulatedLease(number, client, cltt, changed, state);
   }
 
+  SimulatedLease withVariableLine(int changed) {
+    return new SimulatedLease(number, client, cltt, line, state, changed);
+  }
+
   JsonNode toJson() {
     HexFormat hex = HexFormat.of();
     int lifetime = state == State.RELEASED ? 0 : LIFETIME_SECONDS;
@@ -83,6 +93,10 @@ record SimulatedLease(int number, int client, long cltt, int line, State state) 
         .put("link", "2001:db8::1")
         .put("peer", "fe80::1")
         .put("options", "0x0025000500007ED9" + hex.toHexDigits((byte) line));
+    if (variableLine != 0) {
+      json.withObject("/user-context/ISC/binding-variables")
+          .put("line", "00007ED9" + hex.toHexDigits((byte) variableLine));
+    }
     return json;
   }
 }

@@ -20,7 +20,7 @@ import bindery.v1.LeaseUpdate;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -186,9 +186,9 @@ public final class LeaseCorrector {
     } else if (held != null && !isEnded) {
       // Only the sweep, with its limit, may end leases because of an old lease file or a clock.
       boolean isExpired = isOlder && !held.isActive(context.keaClock().instant().getEpochSecond());
-      Optional<Exchange> state = breakTie(held, versions, stored);
+      Optional<KeaLease> state = breakTie(held, versions, stored);
       if (!isExpired && state.isPresent()) {
-        send(entry, state.get(), isOlder, generation);
+        send(entry, grantOf(state.get(), stored), isOlder, generation);
       }
     } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
       Duration waited = Duration.ofNanos(context.scheduler().nanoTime() - entry.reportedNanos());
@@ -233,21 +233,44 @@ public final class LeaseCorrector {
    * record which is later, so the stored client stays. Returns empty if both grants are that
    * client's.
    */
-  private static Optional<Exchange> breakTie(KeaLease held, LeaseVersions versions, Conflict stored)
+  private static Optional<KeaLease> breakTie(KeaLease held, LeaseVersions versions, Conflict stored)
       throws MalformedLeaseException {
-    Set<Exchange> ofStoredClient = new HashSet<>();
+    Map<Exchange, KeaLease> ofStoredClient = new HashMap<>();
     for (KeaLease lease : versions.byServer().values()) {
       if (lease.isHeld()
           && lease.key().equals(held.key())
           && lease.cltt() == held.cltt()
           && lease.cltt() == stored.getCltt()
           && lease.toExchange().getClient().equals(stored.getClient())) {
-        ofStoredClient.add(lease.toExchange());
+        ofStoredClient.putIfAbsent(lease.toExchange(), lease);
       }
     }
     return ofStoredClient.size() > 1
         ? Optional.empty()
-        : Optional.of(ofStoredClient.stream().findAny().orElse(held.toExchange()));
+        : Optional.of(ofStoredClient.values().stream().findAny().orElse(held));
+  }
+
+  /**
+   * Converts a held lease to a grant. Binding variables have no timestamp, and a server without
+   * them leaves the old values in the lease. So if they contradict Kea's relay data, and the
+   * cluster already has this exchange, the stored line stays.
+   */
+  private Exchange grantOf(KeaLease lease, Conflict stored) throws MalformedLeaseException {
+    Exchange grant = lease.toExchange();
+    if (lease.cltt() != stored.getCltt()
+        || !grant.getClient().equals(stored.getClient())
+        || !lease.relays().areChangedByVariables()) {
+      return grant;
+    }
+    if (logLimit.admits()) {
+      LOG.warn(
+          "event=kea_variable_ignored {}: the binding variables differ from Kea's relay data and"
+              + " may be outdated; the lease keeps its stored line; check that all Kea servers of"
+              + " this source have the same binding variables{}",
+          lease.key(),
+          logLimit.countedOnly());
+    }
+    return grant.toBuilder().clearRelays().setRelaysUnknown(true).build();
   }
 
   private static Exchange removalOf(Conflict stored) {

@@ -1,0 +1,56 @@
+package bindery.kea.ha;
+
+import bindery.kea.lease.RelayVariables;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests a pair in which only the first server and its feeder have binding variables. */
+final class HaBindingVariablesTest extends SimulatedPairTestBase {
+  HaBindingVariablesTest(@TempDir Path directory) {
+    super(directory);
+    ArrayNode definitions = JsonNodeFactory.instance.arrayNode();
+    definitions
+        .addObject()
+        .put("name", "line")
+        .put("source", "query")
+        .put("expression", "hexstring(relay6[0].option[37].hex, '')");
+    simulation.feeder(0).variables = RelayVariables.of(definitions);
+  }
+
+  @Test
+  void outdatedVariables_doNotUndoARenewalAtTheOtherServer() {
+    SimulatedLease renewed = lease(1, 0).withLine(2);
+    bothHold(renewed.withVariableLine(1));
+    simulation.feeder(1).receive(false, renewed.withVariableLine(1));
+    assertLeases(renewed);
+
+    simulation.reconcile(0);
+
+    assertLeases(renewed);
+  }
+
+  @Test
+  void variablesOfAMissedRequest_moveTheLease() {
+    grant(lease(1, 100).withVariableLine(1));
+    SimulatedLease requested = lease(1, 0);
+    bothHold(requested.withVariableLine(2));
+
+    simulation.reconcile(0);
+
+    assertLeases(requested.withLine(2));
+  }
+
+  @Test
+  void variablesOfAnOlderLease_moveTheLeaseBack() {
+    grant(lease(1, 0).withLine(3).withVariableLine(3));
+    SimulatedLease older = lease(1, 100);
+    bothHold(older.withVariableLine(2));
+
+    simulation.reconcile(0);
+
+    assertLeases(older.withLine(2));
+  }
+}
