@@ -122,7 +122,7 @@ final class KeaExportTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.lines()).startsWith(HEADER).containsExactlyInAnyOrderElementsOf(ROWS);
-    assertThat(run.err()).contains("exported 7 leases", "fqdn_fwd");
+    assertThat(run.err()).contains("exported 7 leases", "fqdn_fwd").doesNotContain("subnet ID");
   }
 
   @Test
@@ -130,6 +130,17 @@ final class KeaExportTest {
     assertThat(subnetIds(CONFIG.replace("\"id\": ", "\"id\": 1")))
         .isEqualTo("11 11 13 11 12 12 14");
     assertThat(subnetIds(CONFIG.replaceAll("\"id\": \\d,", ""))).isEqualTo("3 3 2 3 1 2 4");
+  }
+
+  @Test
+  void prefixWithAnotherSubnetId_isListed() throws IOException {
+    CommandRun run = export("-", "kea1", CONFIG.replace("\"id\": 4", "\"id\": 14"));
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err())
+        .contains(
+            "changed the subnet ID of 1 delegated prefix",
+            "3fff:f:7::/56 of client 00030001020000000007: from 4 to 14");
   }
 
   @Test

@@ -1,6 +1,7 @@
 package bindery.deploy.kea.configurations;
 
 import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import java.io.IOException;
@@ -56,6 +57,12 @@ final class GeneratedClient {
     } else if (roll < 50) {
       send(RawDhcpMessage.RELEASE);
     }
+  }
+
+  /** Renews the leases, or requests new ones, and returns those in the reply. */
+  List<DhcpLease> renew() throws IOException {
+    int type = client.leases().isEmpty() ? RawDhcpMessage.REQUEST : RawDhcpMessage.RENEW;
+    return client.send(type, relay.hops(peer()));
   }
 
   private void send(int type) throws IOException {

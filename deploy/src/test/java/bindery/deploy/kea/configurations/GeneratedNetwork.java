@@ -90,6 +90,12 @@ final class GeneratedNetwork {
     return link;
   }
 
+  /** Returns whether the relay's link-address or interface-id belongs to the subnet's link. */
+  boolean selects(GeneratedRelay relay, GeneratedSubnet subnet) {
+    return linkOf(subnet).stream()
+        .anyMatch(it -> it.hasRelay(relay.linkAddress()) || it.interfaceId.equals(relay.device()));
+  }
+
   private <T> T pick(List<T> choices) {
     return choices.get(random.nextInt(choices.size()));
   }
@@ -139,7 +145,8 @@ final class GeneratedNetwork {
       }
     }
     if (random.nextBoolean()) {
-      subnet.reservedDuids.add(GeneratedClient.duid(relay, 0));
+      subnet.reservations.put(
+          GeneratedClient.duid(relay, 0), "3fff:%x:ff00::/48".formatted(subnet.number));
     }
     if (random.nextBoolean()) {
       splitByClass(subnet);

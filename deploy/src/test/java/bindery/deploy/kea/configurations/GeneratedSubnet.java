@@ -5,9 +5,10 @@ import bindery.deploy.testbed.kea.KeaSubnet;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
@@ -25,7 +26,10 @@ final class GeneratedSubnet {
   final int prefixNumber;
 
   final Set<String> relays = new TreeSet<>();
-  final List<String> reservedDuids = new ArrayList<>();
+
+  /** The reserved prefixes, by DUID. */
+  final Map<String, String> reservations = new TreeMap<>();
+
   long id;
   int poolVersion;
   String sharedNetwork = "";
@@ -41,7 +45,7 @@ final class GeneratedSubnet {
   GeneratedSubnet copy() {
     GeneratedSubnet copy = new GeneratedSubnet(number, prefixNumber);
     copy.relays.addAll(relays);
-    copy.reservedDuids.addAll(reservedDuids);
+    copy.reservations.putAll(reservations);
     copy.id = id;
     copy.poolVersion = poolVersion;
     copy.sharedNetwork = sharedNetwork;
@@ -95,9 +99,7 @@ final class GeneratedSubnet {
     if (!clientClass.isEmpty()) {
       subnet.set("client-classes", List.of(clientClass));
     }
-    for (int i = 0; i < reservedDuids.size(); i++) {
-      subnet.reserve(reservedDuids.get(i), "3fff:%x:ff%02x::/48".formatted(number, i));
-    }
+    reservations.forEach(subnet::reserve);
     return subnet;
   }
 }

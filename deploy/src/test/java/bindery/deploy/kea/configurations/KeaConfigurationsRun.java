@@ -26,7 +26,7 @@ import org.awaitility.core.ConditionTimeoutException;
 /**
  * Runs a real Kea with generated configurations, reloads and administrator's commands, and judges
  * both feeders with a {@link NetworkJudge}. Each seed adds a network to the same processes. The run
- * continues after a difference, to show them all.
+ * continues after a difference, to show them all. It ends with an {@link ExportJudge}.
  */
 final class KeaConfigurationsRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -35,6 +35,7 @@ final class KeaConfigurationsRun {
   private final KeaServer kea;
   private final List<FedNode> nodes;
   private final List<GeneratedNetwork> networks = new ArrayList<>();
+  private final List<GeneratedClient> allClients = new ArrayList<>();
   private final List<String> failures = new ArrayList<>();
   private boolean hasOutdatedLeases;
 
@@ -53,6 +54,7 @@ final class KeaConfigurationsRun {
     for (int group = 0; group < KeaRunParameters.CONFIGURATIONS; group++) {
       run.play(group, KeaRunParameters.SEED + group);
     }
+    run.judgeExport(testbed, csv);
     assertThat(run.failures).isEmpty();
   }
 
@@ -84,6 +86,7 @@ final class KeaConfigurationsRun {
                     IntStream.range(0, GeneratedClient.PER_RELAY)
                         .mapToObj(number -> new GeneratedClient(relay, number)))
             .toList();
+    allClients.addAll(clients);
     kea.reload(config(networks));
     act(network, clients, random);
     judge("seed " + seed + ", start", network, clients);
@@ -102,6 +105,14 @@ final class KeaConfigurationsRun {
     judge("seed " + seed + ", commands", network, clients);
     act(network, clients, random);
     judge("seed " + seed + ", renewals", network, clients);
+  }
+
+  private void judgeExport(Testbed testbed, FedNode node) throws IOException {
+    networks.forEach(network -> allClients.addAll(ExportJudge.addReservations(network)));
+    kea.reload(config(networks));
+    ExportJudge judge = new ExportJudge(kea, allClients);
+    resync(node);
+    failures.addAll(judge.judge(testbed.program(), node));
   }
 
   private static void resync(FedNode node) {

@@ -68,18 +68,13 @@ final class NetworkJudge {
         Stream.of(
                 lease.get("subnet-id").asLong() == subnet.id,
                 subnet.contains(address),
-                line.filter(it -> selects(it.relay(), subnet)).isPresent())
+                line.filter(it -> network.selects(it.relay(), subnet)).isPresent())
             .filter(it -> it)
             .count();
     String length = lease.get("type").asText().equals("IA_PD") ? "/" + lease.get("prefix-len") : "";
     held.put(
         DhcpLease.keyOf(address + length),
         new Held(lease.get("duid").asText().replace(":", ""), subnet, line, witnesses >= 2, lease));
-  }
-
-  private boolean selects(GeneratedRelay relay, GeneratedSubnet subnet) {
-    return network.linkOf(subnet).stream()
-        .anyMatch(it -> it.hasRelay(relay.linkAddress()) || it.interfaceId.equals(relay.device()));
   }
 
   int leases() {

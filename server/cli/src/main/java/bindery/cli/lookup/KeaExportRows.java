@@ -17,15 +17,46 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Converts exported leases to a Kea lease file, and reports those that Kea cannot load. */
+/**
+ * Converts exported leases to a Kea lease file. It reports those that Kea cannot load, and the
+ * prefixes whose subnet ID differs from the stored one.
+ */
 final class KeaExportRows implements ExportRows {
-  private static final int OMITTED_SHOWN = 100;
+  /** Counts the leases that a warning is about, and describes the first ones. */
+  private static final class LeaseList {
+    private static final int SHOWN_MAX = 100;
+
+    private final List<String> lines = new ArrayList<>();
+    private long count;
+
+    void add(FoundLease lease, String detail) {
+      if (++count <= SHOWN_MAX) {
+        lines.add(
+            "  "
+                + lease.getLease()
+                + " of client "
+                + lease.getHolder().getClient()
+                + ": "
+                + detail);
+      }
+    }
+
+    void appendTo(List<String> messages, String warning) {
+      if (count > 0) {
+        messages.add("Warning: " + warning);
+        messages.addAll(lines);
+      }
+      if (count > SHOWN_MAX) {
+        messages.add("  and " + (count - SHOWN_MAX) + " more");
+      }
+    }
+  }
 
   private final String source;
   private final Path config;
   private final SubnetFinder subnets;
-  private final List<String> firstOmitted = new ArrayList<>();
-  private long omitted;
+  private final LeaseList omitted = new LeaseList();
+  private final LeaseList renumbered = new LeaseList();
   private boolean hasRows;
   private boolean lacksServerData;
 
@@ -52,21 +83,18 @@ final class KeaExportRows implements ExportRows {
             : LeaseKey.ofAddress(Ipv6Address.parse(lease.getLease()));
     byte[] relayData = lease.getServerData().getRelayData().toByteArray();
     List<RelayHop> relays = RelayData.hopsOf(relayData, relayData.length);
-    Optional<Long> subnet = subnets.find(key, relays, lease.getServerData().getSubnetId());
+    long storedId = lease.getServerData().getSubnetId();
+    Optional<Long> subnet = subnets.find(key, relays, storedId);
     if (subnet.isEmpty()) {
-      omit(lease, "no subnet matches");
+      omitted.add(lease, "no subnet matches");
     } else if (lease.getServerData().getSupersededInList().contains(source)) {
-      omit(lease, "a newer lease has the same address");
+      omitted.add(lease, "a newer lease has the same address");
     } else {
       text.append(LeaseRowFormatter.format(lease, key, relays, subnet.get())).append('\n');
       hasRows = true;
-    }
-  }
-
-  private void omit(FoundLease lease, String reason) {
-    if (++omitted <= OMITTED_SHOWN) {
-      firstOmitted.add(
-          lease.getLease() + " of client " + lease.getHolder().getClient() + ": " + reason);
+      if (key.kind() == LeaseKey.Kind.PREFIX && storedId != 0 && storedId != subnet.get()) {
+        renumbered.add(lease, "from " + storedId + " to " + subnet.get());
+      }
     }
   }
 
@@ -77,7 +105,7 @@ final class KeaExportRows implements ExportRows {
           ExitCode.ERROR,
           "the node does not export relay data (expected a version after 0.5.0); upgrade one node, and name it in --server");
     }
-    if (!hasRows && omitted > 0) {
+    if (!hasRows && omitted.count > 0) {
       throw new CommandException(
           ExitCode.ERROR,
           "no lease matches a subnet in %s (expected the configuration of the server that granted them); check --kea-config and --source"
@@ -87,7 +115,7 @@ final class KeaExportRows implements ExportRows {
 
   @Override
   public long omitted() {
-    return omitted;
+    return omitted.count;
   }
 
   @Override
@@ -95,15 +123,15 @@ final class KeaExportRows implements ExportRows {
     List<String> messages = new ArrayList<>();
     messages.add(
         "The export lacks what the cluster does not store: " + LeaseRowFormatter.LOST_FIELDS + ".");
-    if (omitted > 0) {
-      messages.add(
-          "Warning: omitted %s that Kea cannot load; if %s lacks subnets or pools, add them and export again"
-              .formatted(Plural.of(omitted, "lease"), config));
-      firstOmitted.forEach(lease -> messages.add("  " + lease));
-    }
-    if (omitted > OMITTED_SHOWN) {
-      messages.add("  and " + (omitted - OMITTED_SHOWN) + " more");
-    }
+    omitted.appendTo(
+        messages,
+        "omitted %s that Kea cannot load; if %s lacks subnets or pools, add them and export again"
+            .formatted(Plural.of(omitted.count, "lease"), config));
+    renumbered.appendTo(
+        messages,
+        "changed the subnet ID of %s to fit %s; Kea withdraws a reserved prefix that has the wrong ID, so check the column subnet_id of reserved prefixes"
+            .formatted(
+                Plural.of(renumbered.count, "delegated prefix", "delegated prefixes"), config));
     return messages;
   }
 }

@@ -7,29 +7,34 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
-import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds the ID of the subnet to which a lease belongs in a Kea configuration.
  *
- * <p>An address belongs to the subnet that contains it, and a prefix to the subnet of its pool. A
- * prefix outside all pools, such as a reserved one, belongs to the subnet that Kea selects for its
- * relay, or else to the one that contains it. The ID that the lease once had only decides between
- * equal matches, because subnets can be renumbered. Immutable after construction.
+ * <p>An address belongs to the subnet that contains it. Kea renews a prefix only under a subnet
+ * that it selects for the client, and a reserved prefix can lie in any pool or in none. So for a
+ * prefix, the relay counts more than the pool. The ID that the lease once had never decides alone,
+ * because subnets can be renumbered. Immutable after construction.
  */
 public final class SubnetFinder {
+  private static final Ipv6Prefix LINK_LOCAL = Ipv6Prefix.parse("fe80::/10");
+
   private final PrefixTable<Long> byPrefix = new PrefixTable<>();
   private final PrefixTable<Long> byPool = new PrefixTable<>();
-  private final Map<Ipv6Address, Long> byRelay = new HashMap<>();
-  private final Map<Bytes, Long> byInterfaceId = new HashMap<>();
+  private final Map<Ipv6Address, List<Long>> byRelay = new HashMap<>();
+  private final Map<Bytes, List<Long>> byInterfaceId = new HashMap<>();
+  private final Set<Long> requiringClass = new HashSet<>();
   // For each subnet, all subnets of its shared network, or only itself.
   private final Map<Long, List<Long>> networks = new HashMap<>();
   private final List<String> problems;
@@ -43,9 +48,11 @@ public final class SubnetFinder {
     }
     // Kea numbers the subnets without an ID in this order.
     for (KeaConfig.Network network : config.networks()) {
-      addNetwork(network.subnets()).stream()
-          .findFirst()
-          .ifPresent(id -> addSelectors(network.selectors(), id));
+      List<Long> ids = addNetwork(network.subnets());
+      ids.forEach(id -> addSelectors(network.selectors(), id));
+      if (network.settings().requiresClass()) {
+        requiringClass.addAll(ids);
+      }
     }
     config.subnets().forEach(subnet -> addNetwork(List.of(subnet)));
   }
@@ -73,14 +80,21 @@ public final class SubnetFinder {
         byPrefix.add(written.prefix(), id);
         subnet.pools().forEach(pool -> byPool.add(pool, id));
         addSelectors(subnet.selectors(), id);
+        if (subnet.settings().requiresClass()) {
+          requiringClass.add(id);
+        }
       }
     }
     return ids;
   }
 
   private void addSelectors(KeaConfig.Selectors selectors, long id) {
-    selectors.relays().forEach(relay -> byRelay.putIfAbsent(relay, id));
-    selectors.interfaceIds().forEach(interfaceId -> byInterfaceId.putIfAbsent(interfaceId, id));
+    for (Ipv6Address relay : selectors.relays()) {
+      byRelay.computeIfAbsent(relay, key -> new ArrayList<>()).add(id);
+    }
+    for (Bytes interfaceId : selectors.interfaceIds()) {
+      byInterfaceId.computeIfAbsent(interfaceId, key -> new ArrayList<>()).add(id);
+    }
   }
 
   /**
@@ -90,28 +104,63 @@ public final class SubnetFinder {
    * @param formerId the ID that the server last reported; 0 if none
    */
   public Optional<Long> find(LeaseKey lease, List<RelayHop> relays, long formerId) {
-    List<Long> ofRelay = selectedBy(relays).map(networks::get).orElse(List.of());
-    List<Long> matches = List.of();
+    List<Long> selectable = selectableFor(relays);
+    List<Long> enclosing = containing(byPrefix, lease.prefix());
+    List<Long> former = List.of(formerId);
+    List<Long> matches;
     if (lease.kind() == LeaseKey.Kind.PREFIX) {
-      matches = orElse(containing(byPool, lease.prefix()), ofRelay);
+      List<Long> ofPool = containing(byPool, lease.prefix());
+      matches =
+          firstNonEmpty(
+              List.of(
+                  both(ofPool, selectable),
+                  both(former, selectable),
+                  both(former, ofPool), // a hook chose the subnet, or the relay data is outdated
+                  selectable,
+                  ofPool,
+                  enclosing));
+    } else {
+      matches = firstNonEmpty(List.of(both(enclosing, selectable), enclosing));
     }
-    matches = orElse(matches, containing(byPrefix, lease.prefix()));
-    matches = orElse(matches.stream().filter(ofRelay::contains).toList(), matches);
     return matches.contains(formerId) ? Optional.of(formerId) : matches.stream().findFirst();
   }
 
-  // Kea tries the interface-id nearest to the client, and then the link-address.
-  private Optional<Long> selectedBy(List<RelayHop> relays) {
+  /**
+   * Returns the subnets that Kea could select for some client of these relays, with their shared
+   * networks. Kea tries the innermost relay's interface-id, then the relay addresses, and then the
+   * subnets' prefixes. It skips a subnet whose class the client lacks, and the cluster stores no
+   * classes.
+   */
+  private List<Long> selectableFor(List<RelayHop> relays) {
     if (relays.isEmpty()) {
-      return Optional.empty();
+      return List.of();
     }
-    Ipv6Address link = RelayData.nearest(relays, RelayHop::linkAddress).linkAddress();
-    return relays.stream()
-        .flatMap(hop -> hop.option(OptionCode.INTERFACE_ID).stream())
+    List<List<Long>> steps = new ArrayList<>();
+    relays
+        .get(relays.size() - 1)
+        .option(OptionCode.INTERFACE_ID)
+        .ifPresent(option -> steps.add(byInterfaceId.getOrDefault(option.data(), List.of())));
+    relays.stream()
+        .map(RelayHop::linkAddress)
+        .filter(link -> !link.isUnspecified() && !LINK_LOCAL.contains(link))
         .reduce((outer, inner) -> inner)
-        .map(option -> byInterfaceId.get(option.data()))
-        .or(() -> Optional.ofNullable(byRelay.get(link)))
-        .or(() -> byPrefix.longestMatch(link).values().stream().findFirst());
+        .ifPresent(
+            link -> {
+              steps.add(byRelay.getOrDefault(link, List.of()));
+              steps.add(containing(byPrefix, LeaseKey.ofAddress(link).prefix()));
+            });
+    Set<Long> selectable = new LinkedHashSet<>();
+    for (List<Long> step : steps) {
+      for (long id : step) {
+        if (!selectable.contains(id)) {
+          selectable.addAll(networks.getOrDefault(id, List.of()));
+        }
+      }
+      if (!requiringClass.containsAll(step)) {
+        break;
+      }
+    }
+    return List.copyOf(selectable);
   }
 
   private static List<Long> containing(PrefixTable<Long> table, Ipv6Prefix prefix) {
@@ -120,7 +169,11 @@ public final class SubnetFinder {
     return ids;
   }
 
-  private static List<Long> orElse(List<Long> preferred, List<Long> fallback) {
-    return preferred.isEmpty() ? fallback : preferred;
+  private static List<Long> both(List<Long> ids, List<Long> others) {
+    return ids.stream().filter(others::contains).toList();
+  }
+
+  private static List<Long> firstNonEmpty(List<List<Long>> choices) {
+    return choices.stream().filter(ids -> !ids.isEmpty()).findFirst().orElse(List.of());
   }
 }
