@@ -142,7 +142,9 @@ public record SourceWarning(
         "sweep-held",
         Missing.NOTHING,
         "Check whether the DHCP server has lost its leases (bindery lease export --output kea-csv"
-            + " writes a lease file for Kea); to approve the removal, run: bindery"
+            + " writes a lease file for Kea). The history of all the source's leases is unknown"
+            + " until the hold ends. When the active clients have renewed"
+            + " (docs/feeding.md#when-to-accept-a-sweep), remove the rest with: bindery"
             + " source accept-sweep {source}");
 
     private final String label;
