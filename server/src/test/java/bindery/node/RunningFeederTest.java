@@ -299,14 +299,18 @@ final class RunningFeederTest {
     @Override
     public void feed(FeedStream stream, boolean isResuming)
         throws ApiException, InterruptedException {
-      while (!isStopping()) {
-        stream.throwIfFailed();
-        Thread.sleep(50);
-      }
+      await()
+          .atMost(TIMEOUT)
+          .pollInSameThread()
+          .until(
+              () -> {
+                stream.throwIfFailed();
+                return isStopping();
+              });
     }
 
     @Override
-    public void onTakeover(Optional<Instant> missingSince) {}
+    public void onTakeover(FeederNameGuard.Takeover takeover) {}
 
     @Override
     public void onItemsLost(ApiException reason) {}

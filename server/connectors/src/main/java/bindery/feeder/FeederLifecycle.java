@@ -6,7 +6,6 @@ import bindery.apiclient.ServerList;
 import bindery.v1.CheckFeederResponse;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -45,10 +44,9 @@ public final class FeederLifecycle {
 
     /**
      * Prepares to replace what another program has written under the feeder's name, such as links.
-     *
-     * @param missingSince if present, the next session must report it in an {@code Alive}
+     * The next session must report the missing time in an {@code Alive}.
      */
-    void onTakeover(Optional<Instant> missingSince);
+    void onTakeover(FeederNameGuard.Takeover takeover);
 
     /** Prepares to write everything again, because the cluster was restored or lost the source. */
     void onItemsLost(ApiException reason);
@@ -129,7 +127,7 @@ public final class FeederLifecycle {
     while (!feeder.isStopping()) {
       Optional<FeederNameGuard.Takeover> takeover = guard.consumeTakeover();
       if (takeover.isPresent()) {
-        feeder.onTakeover(takeover.get().missingSince());
+        feeder.onTakeover(takeover.get());
         epoch = Math.max(epoch, guard.storedEpoch());
         isResuming = false;
       }

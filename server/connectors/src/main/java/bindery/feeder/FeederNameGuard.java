@@ -36,35 +36,30 @@ public final class FeederNameGuard {
   private final String feeder;
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
-  private long instance = newInstance();
+  @GuardedBy("this") private long instance = newInstance();
 
   // Null while the name is this feeder's.
-  @GuardedBy("this")
-  private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
+  @GuardedBy("this") private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
 
-  @GuardedBy("this")
-  private long storedEpoch;
+  @GuardedBy("this") private long storedEpoch;
 
-  @GuardedBy("this")
-  private @Nullable Takeover takeover;
+  @GuardedBy("this") private @Nullable Takeover takeover;
 
-  @GuardedBy("this")
-  private OptionalLong replacesInstance = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
 
-  @GuardedBy("this")
-  private boolean isUnsupported;
+  @GuardedBy("this") private boolean isUnsupported;
 
-  @GuardedBy("this")
-  private boolean wasRefused;
+  @GuardedBy("this") private boolean wasRefused;
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
    *
    * @param missingSince the first grant of this feeder's server that was not fed, if the rival has
    *     confirmed history beyond it
+   * @param servedTogetherSince since when this server has had grants while the rival's had too. In
+   *     a lease file, these may be the rival's own, as on shared storage
    */
-  public record Takeover(Optional<Instant> missingSince) {}
+  public record Takeover(Optional<Instant> missingSince, Optional<Instant> servedTogetherSince) {}
 
   public FeederNameGuard(
       FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {
@@ -184,15 +179,12 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this")
-  private void takeOver(TakeoverPolicy wait, CheckFeederResponse other, String address) {
-    OptionalLong first = wait.unfedGrants().first();
-    boolean wasConfirmed = first.isPresent() && first.getAsLong() < other.getConfirmedUntil();
+  @GuardedBy("this") private void takeOver(TakeoverPolicy wait, CheckFeederResponse other, String address) {
+    Instant confirmed = Instant.ofEpochSecond(other.getConfirmedUntil());
     takeover =
         new Takeover(
-            wasConfirmed
-                ? Optional.of(Instant.ofEpochSecond(first.getAsLong()))
-                : Optional.empty());
+            toInstant(wait.unfedGrants().first()).filter(confirmed::isAfter),
+            toInstant(wait.unfedGrants().servedTogetherSince()));
     if (wait.hasTakenOverClients()) {
       replacesInstance = OptionalLong.of(other.getInstance());
       LOG.warn(
@@ -202,6 +194,10 @@ public final class FeederNameGuard {
       LOG.info(
           "event=feeder_takes_over the other program with this feeder's name has stopped; running a full resync");
     }
+  }
+
+  private static Optional<Instant> toInstant(OptionalLong seconds) {
+    return seconds.stream().mapToObj(Instant::ofEpochSecond).findAny();
   }
 
   private synchronized void onCheckFailed(ApiException failure) throws ApiException {

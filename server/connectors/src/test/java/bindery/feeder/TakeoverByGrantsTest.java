@@ -139,6 +139,53 @@ final class TakeoverByGrantsTest {
   }
 
   @Test
+  void testClientsOfEarlierDays_neitherPreventAMoveNorHideHistory() throws Exception {
+    for (int day = 0; day < 5; day++) {
+      serve(3 * day, 3);
+      takesOverAfter(HOUR);
+      otherGrants();
+    }
+    Instant moved = Instant.ofEpochSecond(seconds);
+
+    serve(100, 10);
+
+    assertThat(takesOverAfter(HOUR)).isEqualTo(60);
+    assertThat(missingSince()).contains(moved);
+  }
+
+  @Test
+  void reloadOfAStandbyWithTheSameLeases_hidesOnlyTheLastMinutes() throws Exception {
+    Instant start = Instant.ofEpochSecond(seconds);
+    for (int i = 0; i < HOUR; i++) {
+      serve(i, 1);
+      otherGrants();
+    }
+    long crash = other.getGrants().getNewestCltt();
+    other.setState(SessionState.CLOSED);
+    guard.reload();
+
+    assertThat(takesOverAfter(HOUR)).isEqualTo(5);
+
+    assertThat(guard.consumeTakeover())
+        .contains(
+            new FeederNameGuard.Takeover(
+                Optional.of(Instant.ofEpochSecond(crash - 300)), Optional.of(start)));
+  }
+
+  @Test
+  void fileThatIsCopiedWhileTheOtherFeederIsDown_winsOnlyWithALiveGrant() throws Exception {
+    other.setState(SessionState.CLOSED);
+    takesOverAfter(600);
+    own.onFileCopied();
+    findInFile(100, seconds);
+    assertThat(takesOverAfter(HOUR)).isEqualTo(NEVER);
+
+    serve(1, 1);
+
+    assertThat(takesOverAfter(HOUR)).isOne();
+  }
+
+  @Test
   void serversThatHaveBothServed_needAReload() throws Exception {
     serve(1, 50);
     assertThat(takesOverAfter(30)).isEqualTo(NEVER);

@@ -391,8 +391,8 @@ public final class LeaseFileTailer {
     }
 
     @Override
-    public void onTakeover(Optional<Instant> since) {
-      missingSince = since;
+    public void onTakeover(FeederNameGuard.Takeover takeover) {
+      missingSince = takeover.missingSince();
       backgroundTasks.forEach(BackgroundTask::onWritesLost);
     }
 

@@ -62,6 +62,7 @@ final class UnfedGrantReader implements AutoCloseable {
       }
       return delay;
     } catch (IOException | GapException e) {
+      current.get().onFileCopied();
       LOG.debug("cannot read the lease file while waiting for the name: {}", e.toString());
       Duration pause = RETRY_DELAY.plus(initialReadTime.multipliedBy(PAUSE_FACTOR));
       close();
@@ -90,6 +91,9 @@ final class UnfedGrantReader implements AutoCloseable {
     if (hasReachedEnd && Math.abs(ageSeconds) <= FRESH_SECONDS) {
       into.addLive(exchange);
     } else if (ageSeconds >= -FRESH_SECONDS) {
+      if (hasReachedEnd) {
+        into.onFileCopied();
+      }
       into.addStored(exchange);
     }
   }

@@ -10,6 +10,7 @@ import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
 import bindery.feeder.SweepCount;
+import bindery.feeder.UnfedGrants;
 import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
 import bindery.http.PageResponse;
@@ -84,8 +85,7 @@ public final class HaConnector implements AutoCloseable {
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   private HaConnector(
       HaFeed feed,
@@ -338,6 +338,9 @@ public final class HaConnector implements AutoCloseable {
     linkSync.close();
     feed.close(); // before the endpoint, so that Kea gets its responses
     endpoint.close();
+    if (guard.isWaiting() && guard.unfedGrants().filter(UnfedGrants::isEmpty).isPresent()) {
+      gaps.forgetIdleWait();
+    }
     gaps.close();
   }
 }

@@ -8,6 +8,7 @@ import bindery.feeder.AckListener.Committed;
 import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederLifecycle;
+import bindery.feeder.FeederNameGuard;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
@@ -20,7 +21,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -61,34 +61,25 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final Thread streamThread;
   private final BackgroundRunner timer = new BackgroundRunner("kea-ha-timer");
 
-  @GuardedBy("this")
-  private @Nullable FeedStream stream;
+  @GuardedBy("this") private @Nullable FeedStream stream;
 
-  @GuardedBy("this")
-  private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this")
-  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this")
-  private long generation;
+  @GuardedBy("this") private long generation;
 
-  @GuardedBy("this")
-  private int syncItemsInFlight;
+  @GuardedBy("this") private int syncItemsInFlight;
 
-  @GuardedBy("this")
-  private boolean isLagging;
+  @GuardedBy("this") private boolean isLagging;
 
-  @GuardedBy("this")
-  private long laggingThrough;
+  @GuardedBy("this") private long laggingThrough;
 
-  @GuardedBy("this")
-  private long revision;
+  @GuardedBy("this") private long revision;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   /**
    * Creates the feed without starting it.
@@ -179,22 +170,19 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this")
-  private void markUnacknowledged(Duration timeout) {
+  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
     markLagging(
         "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
-  @GuardedBy("this")
-  private void markLagging(String reason) {
+  @GuardedBy("this") private void markLagging(String reason) {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
   }
 
-  @GuardedBy("this")
-  private long queueAgeMillis() {
+  @GuardedBy("this") private long queueAgeMillis() {
     return stream == null ? 0 : stream.oldestAgeMillis();
   }
 
@@ -204,8 +192,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this")
-  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -289,8 +276,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this")
-  private void sendProbes() {
+  @GuardedBy("this") private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -302,8 +288,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation");
@@ -397,8 +382,9 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
 
     @Override
-    public void onTakeover(Optional<Instant> missingSince) {
-      gaps.onTakeover(missingSince);
+    public void onTakeover(FeederNameGuard.Takeover takeover) {
+      // Kea sends a backup only its own grants.
+      gaps.onTakeover(takeover.servedTogetherSince().or(takeover::missingSince));
       onRestored.run();
     }
 

@@ -40,14 +40,11 @@ public final class GapTracker implements AutoCloseable {
   private final HaMetrics metrics;
   private final AsyncFileWriter writer;
 
-  @GuardedBy("this")
-  private @Nullable Gap current;
+  @GuardedBy("this") private @Nullable Gap current;
 
-  @GuardedBy("this")
-  private long causeCount;
+  @GuardedBy("this") private long causeCount;
 
-  @GuardedBy("this")
-  private boolean isInherited; // whether an earlier run opened the current gap
+  @GuardedBy("this") private boolean isInherited; // whether an earlier run opened the current gap
 
   private volatile long lastLossNanos;
 
@@ -169,6 +166,13 @@ public final class GapTracker implements AutoCloseable {
               "this feeder has taken over from another program with its name");
       current = moved;
       writer.submit(() -> writeFile(moved));
+    }
+  }
+
+  /** Keeps the next run from inheriting the gap of a feeder that has only waited for its name. */
+  public synchronized void forgetIdleWait() {
+    if (!isInherited) {
+      writer.submit(this::deleteFile);
     }
   }
 

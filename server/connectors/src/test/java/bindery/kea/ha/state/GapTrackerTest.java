@@ -33,9 +33,23 @@ final class GapTrackerTest {
   }
 
   @Test
+  void idleWait_isNotInherited() throws IOException {
+    try (GapTracker gaps = start()) {
+      gaps.open("waiting", WAIT_BEGAN);
+      gaps.forgetIdleWait();
+    }
+    try (GapTracker gaps = start()) {
+      assertThat(gaps.currentGap()).isEmpty();
+    }
+  }
+
+  @Test
   void takeover_keepsTheGapOfAnEarlierRun() throws IOException {
     try (GapTracker gaps = start()) {
       gaps.open("waiting", WAIT_BEGAN);
+    }
+    try (GapTracker gaps = start()) {
+      gaps.forgetIdleWait();
     }
     try (GapTracker gaps = start()) {
       gaps.onTakeover(Optional.of(FIRST_GRANT));
