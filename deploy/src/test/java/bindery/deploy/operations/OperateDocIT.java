@@ -102,7 +102,10 @@ final class OperateDocIT {
                 "export",
                 "kea",
                 "temporary",
-                "rehearsal");
+                "rehearsal",
+                "moved",
+                "renumbered",
+                "rejoined");
         if (block.target().equals("rehearsal")) {
           block.assertOutput(run(program, block.commands()));
           assertThat(directory.resolve("rehearsal")).doesNotExist();

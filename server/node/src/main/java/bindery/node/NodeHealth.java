@@ -19,6 +19,7 @@ import bindery.raft.Replica;
 import bindery.raft.StoreScrubber;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.v1.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -35,6 +36,7 @@ final class NodeHealth implements Readiness {
   private final OutdatedDataDetector outdatedData = new OutdatedDataDetector();
   private final DroppedLogCheck droppedLog = new DroppedLogCheck();
   private volatile @Nullable Replica replica;
+  private volatile @Nullable HostChecks host;
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable StoreScrubber scrubber;
   private volatile @Nullable LeasequeryServer leasequeryServer;
@@ -44,7 +46,8 @@ final class NodeHealth implements Readiness {
   // The checks that can only warn, in the order of /readyz.
   private final List<Advisory> advisories =
       List.of(
-          new Advisory(Shown.ALSO_AS_WARNING, NodeHealth::diskCheck),
+          new Advisory(
+              Shown.ALSO_AS_WARNING, unused -> Stream.ofNullable(host).map(HostChecks::disk)),
           new Advisory(Shown.AS_CHECK, this::feedAndClockChecks),
           new Advisory(Shown.ALSO_AS_WARNING, unused -> storeCheck()),
           new Advisory(Shown.AS_CHECK, unused -> Stream.ofNullable(tls).map(NodeTls::healthCheck)),
@@ -65,6 +68,7 @@ final class NodeHealth implements Readiness {
   }
 
   void monitor(Replica started) {
+    host = HostChecks.start(started);
     replica = started;
   }
 
@@ -132,10 +136,6 @@ final class NodeHealth implements Readiness {
         : selected.flatMap(each -> each.checks().apply(running));
   }
 
-  private static Stream<HealthCheck> diskCheck(Replica running) {
-    return Stream.of(ReplicaHealthChecks.disk(running.status()));
-  }
-
   private Stream<HealthCheck> feedAndClockChecks(Replica running) {
     ProblemMonitor monitor = Objects.requireNonNull(problems, "the node is serving");
     ReplicaStatus status = running.status();
@@ -151,10 +151,20 @@ final class NodeHealth implements Readiness {
         .map(text -> HealthCheck.routesAtRisk(CheckType.STORE, text));
   }
 
-  // It can cost routes, because a router that the edit adds is still refused.
   private Stream<HealthCheck> configCheck() {
-    return Optional.ofNullable(configReloader).flatMap(ConfigReloader::problem).stream()
-        .map(text -> HealthCheck.routesAtRisk(CheckType.CONFIG, text));
+    // It can cost routes, because a router that the edit adds is still refused.
+    Optional<HealthCheck> file =
+        Optional.ofNullable(configReloader)
+            .flatMap(ConfigReloader::problem)
+            .map(text -> HealthCheck.routesAtRisk(CheckType.CONFIG, text));
+    List<Problem> members =
+        Optional.ofNullable(host).map(HostChecks::memberProblems).orElse(List.of());
+    if (members.isEmpty()) {
+      return file.stream();
+    }
+    Stream<Problem> ofFile = file.stream().flatMap(check -> check.problems().stream());
+    return Stream.of(
+        HealthCheck.warning(CheckType.CONFIG, Stream.concat(ofFile, members.stream()).toList()));
   }
 
   private Stream<HealthCheck> logCheck() {

@@ -18,6 +18,7 @@ import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.SampleConfig;
 import bindery.node.config.Setting;
+import bindery.raft.storage.StoreLocation;
 import bindery.tls.ValidityPolicy;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -122,6 +123,9 @@ public final class NodeCommand extends BaseCommand {
     if (check) {
       loaded.warnings().forEach(w -> printMessage("Warning: " + w));
       LoopbackWarnings.of(loaded).forEach(w -> printMessage("Warning: " + w));
+      LoopbackWarnings.ofRaftPort(loaded.identity()).ifPresent(w -> printMessage("Warning: " + w));
+      StoreLocation.findProblem(loaded.identity().dataDirectory())
+          .ifPresent(w -> printMessage("Warning: " + w));
       // Only a warning: the node may be started with other JVM options than this check.
       memoryError.ifPresent(w -> printMessage("Warning: " + w));
       MemberDnsCheck.findUnresolved(loaded.identity().members())
@@ -140,6 +144,9 @@ public final class NodeCommand extends BaseCommand {
   private int run(ConfigSource source, NodeConfig loaded) {
     Logging.enableNodeLogging(loaded.get(NodeSettings.LOG_FORMAT));
     loaded.warnings().forEach(w -> LOG.warn("event=config_warning {}", w));
+    // Before the start, which fails in this layout if it needs a checkpoint.
+    StoreLocation.findProblem(loaded.identity().dataDirectory())
+        .ifPresent(w -> LOG.warn("event=store_on_other_mount {}", w));
     // In the background, so that an unresponsive name server does not delay startup.
     new DaemonThreads("member-hosts")
         .newThread(

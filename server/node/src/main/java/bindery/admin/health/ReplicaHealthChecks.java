@@ -114,8 +114,12 @@ public final class ReplicaHealthChecks {
           CheckType.APPLY_LAG,
           "this node is "
               + lag.text()
-              + " behind in applying the log. It catches up automatically; if the lag does not"
-              + " decrease, check its CPU, disk and network");
+              + " behind in applying the log. "
+              + (status.leader().isEmpty()
+                  ? "No leader sends it entries; check that the other members can reach its Raft"
+                      + " port at the address that bindery member list shows"
+                  : "It catches up automatically; if the lag does not decrease, check its CPU, disk"
+                      + " and network"));
     }
     return HealthCheck.ok(
         CheckType.APPLY_LAG,

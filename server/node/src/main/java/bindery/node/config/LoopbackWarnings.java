@@ -1,17 +1,45 @@
 package bindery.node.config;
 
 import bindery.model.HostPort;
+import bindery.model.Member;
+import bindery.raft.model.ReplicaOptions;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/**
- * Warns when the API or leasequery port is bound to loopback although members run on other hosts.
- * This may be intended, so only the configuration check reports it.
- */
+/** Warns when a port is bound to loopback although members run on other hosts. */
 public final class LoopbackWarnings {
   private LoopbackWarnings() {}
 
+  /**
+   * Returns a warning if the Raft port is on loopback and another member is not. Debian maps a
+   * host's own name to 127.0.1.1, so this happens without any loopback address in the
+   * configuration. Blocks for at most 5 s, and only if the port is on loopback.
+   */
+  public static Optional<String> ofRaftPort(ReplicaOptions.MemberIdentity identity) {
+    HostPort listen = HostPort.parse(identity.listen());
+    if (!isLoopback(new InetSocketAddress(listen.host(), listen.port()))) {
+      return Optional.empty();
+    }
+    List<Member> others =
+        identity.members().stream().filter(each -> !each.name().equals(identity.node())).toList();
+    return MemberDnsCheck.findRemote(others).stream()
+        .findFirst()
+        .map(
+            remote ->
+                String.format(
+                    "the Raft port listens on the loopback address %s, so member %s on another host"
+                        + " cannot reach this node; set %s to \"[::]:%s\" and restart the node, or"
+                        + " make its entry in members resolve to an address of the network (see"
+                        + " /etc/hosts)",
+                    listen, remote.name(), NodeSettings.RAFT_LISTEN.key(), listen.port()));
+  }
+
+  /**
+   * Returns the warnings about the API and leasequery ports. They may be on loopback on purpose, so
+   * only the configuration check reports them.
+   */
   public static List<String> of(NodeConfig config) {
     boolean isSingleHost =
         config.identity().members().stream()

@@ -1,0 +1,166 @@
+package bindery.deploy.operations;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.feeder.JsonPutLines;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Changes the addresses and disks of packaged nodes, checks what they report, and follows the steps
+ * of docs/operate.md. A host's new address is another loopback address.
+ */
+final class HostChangesLong {
+  private static final Path DOC = Path.of("..", "docs", "operate.md");
+  private static final String LINK = "2001:db8:a::1";
+  private static final int LINES = 50;
+
+  @TempDir private Path directory = Path.of("");
+
+  private PackagedProgram program;
+  @AutoClose private Cluster cluster;
+
+  @BeforeEach
+  void startCluster() throws Exception {
+    program = PackagedProgram.unpack(directory);
+    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
+    program.runSuccessfully(
+        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+    cluster.feed(1, JsonPutLines.of(0, LINES));
+  }
+
+  @Test
+  void oneHostMoves_isReportedAndReplaced() throws Exception {
+    Node moved = cluster.node(3);
+    String stored = moved.raftAddress();
+    moved.stop();
+    move(moved).setMembers(cluster.nodes()).start();
+    awaitProblem(moved, "member-address", stored, moved.raftAddress());
+    moved.awaitLog(log -> assertThat(log).contains("event=member_address_differs"));
+
+    moved.stop();
+    startJoining(moved, "n4", cluster.nodes());
+    runDocumented("moved");
+    assertReplicates();
+  }
+
+  @Test
+  void allHostsMove_isReportedAndRecovered() throws Exception {
+    Node first = cluster.node(1);
+    cluster.awaitBindings(1, LINK, LINES);
+    String stored = first.raftAddress();
+    cluster.nodes().forEach(Node::stop);
+    cluster.nodes().forEach(HostChangesLong::move);
+    first.setMembers(cluster.nodes()).start();
+    awaitProblem(first, "member-address", stored, first.raftAddress());
+
+    first.stop();
+    runDocumented("renumbered");
+    first.set("node", "m1").set("data", first.dataDirectory() + "-new");
+    first.setMembers(List.of(first)).start().awaitReady();
+    for (int number = 2; number <= 3; number++) {
+      startJoining(cluster.node(number), "m" + number, List.of(first, cluster.node(number)));
+    }
+    runDocumented("rejoined");
+    assertReplicates();
+  }
+
+  @Test
+  void twoDisksAreNotMounted_isReportedAndLosesNothing() throws Exception {
+    List<Node> unmounted = cluster.nodes().subList(0, 2);
+    List<Path> disks = unmounted.stream().map(Node::dataDirectory).toList();
+    Node survivor = cluster.node(3);
+    cluster.nodes().forEach(Node::stop);
+    unmounted.forEach(node -> node.set("data", node.dataDirectory() + "-empty").start());
+    unmounted.forEach(Node::awaitReady);
+    survivor.start();
+    awaitProblem(survivor, "member-directory", "mount its disk");
+    for (int i = 0; i < unmounted.size(); i++) {
+      Node node = unmounted.get(i);
+      await().atMost(Cluster.TIMEOUT).until(() -> !node.process().isAlive());
+      assertThat(node.log()).contains("is mounted");
+      node.set("data", disks.get(i));
+    }
+
+    cluster.start();
+    assertReplicates();
+    assertThat(cluster.nodes())
+        .allSatisfy(node -> assertThat(node.log()).doesNotContain("event=data_lost"));
+  }
+
+  // The store's mount has the same device number as the data directory.
+  @Test
+  void storeIsAMountPoint_isReportedAndStarts() throws Exception {
+    Node node = cluster.node(3);
+    node.stop();
+    Path store = node.dataDirectory().resolve("store");
+    Path disk = Files.move(store, directory.resolve("disk"));
+    Files.createDirectory(store);
+    String script = "mount --bind '%s' '%s' && exec \"$@\"".formatted(disk, store);
+    node.setWrapper(List.of("unshare", "--mount", "sh", "-c", script, "sh")).start().awaitReady();
+    awaitProblem(node, "another file system or mount");
+    node.awaitLog(log -> assertThat(log).contains("event=store_on_other_mount"));
+    cluster.awaitBindings(3, LINK, LINES);
+  }
+
+  private static Node move(Node node) {
+    return node.set("raft.listen", node.raftAddress().replace("127.0.0.1", "127.0.0.2"));
+  }
+
+  private static void startJoining(Node node, String name, List<Node> members) {
+    node.set("node", name).set("data", node.dataDirectory() + "-new").set("join", true);
+    node.setMembers(members).start().awaitListening();
+  }
+
+  private void awaitProblem(Node node, String... texts) {
+    await()
+        .atMost(Cluster.TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(program.run("health", "--server", node.apiAddress()).err())
+                    .contains(texts));
+  }
+
+  private void assertReplicates() {
+    cluster.nodes().forEach(Node::awaitReady);
+    cluster.feed(3, JsonPutLines.of(LINES, LINES));
+    cluster.awaitBindings(3, LINK, 2 * LINES);
+    cluster.assertHashesMatch();
+  }
+
+  private void runDocumented(String target) throws IOException {
+    Map<String, String> replacements =
+        Map.of(
+            "10.1.0.2:5471", cluster.node(2).raftAddress(),
+            "10.1.0.3:5471", cluster.node(3).raftAddress(),
+            "--server n1", "--server " + cluster.node(1).apiAddress(),
+            "/var/lib/bindery", cluster.node(1).dataDirectory().toString());
+    DocCommands.Step step =
+        DocCommands.read(DOC).stream()
+            .filter(each -> each.target().equals(target))
+            .findFirst()
+            .orElseThrow();
+    StringBuilder output = new StringBuilder();
+    for (String line : step.commands().lines().toList()) {
+      String command = line.replaceFirst("^bindery ", "");
+      for (Map.Entry<String, String> each : replacements.entrySet()) {
+        command = command.replace(each.getKey(), each.getValue());
+      }
+      PackagedProgram.CommandResult result = program.runSuccessfully(command.split(" "));
+      output.append(result.out()).append(result.err());
+    }
+    step.assertOutput(output.toString());
+  }
+}

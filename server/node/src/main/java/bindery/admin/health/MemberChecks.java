@@ -1,0 +1,85 @@
+package bindery.admin.health;
+
+import bindery.model.Member;
+import bindery.raft.model.ReplicaStatus.MemberStatus;
+import bindery.v1.Problem;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Explains why members cannot work together although they run: one has another data directory, or
+ * is not at the address that the cluster has stored.
+ *
+ * <p>An address that looks wrong can still work, as with a host name in place of its IP address, or
+ * a tunnel. So it is a problem only while the connection fails.
+ *
+ * @param configured the option {@code members}
+ * @param stored the members of the Raft configuration
+ */
+public record MemberChecks(List<Member> configured, List<MemberStatus> stored) {
+  /** Returns a warning for each member whose configured address is not the stored one. */
+  public List<String> addressWarnings() {
+    return stored.stream().flatMap(member -> addressWarning(member).stream()).toList();
+  }
+
+  private Optional<String> addressWarning(MemberStatus status) {
+    if (stored.size() == 1) {
+      return Optional.empty(); // nobody uses the address
+    }
+    Member member = status.member();
+    return configured.stream()
+        .filter(own -> own.name().equals(member.name()) && !own.address().equals(member.address()))
+        .findFirst()
+        .map(
+            own ->
+                String.format(
+                    "member %s has the address %s in the option members, but the cluster uses its"
+                        + " stored address %s; if the host has moved, replace the member (bindery"
+                        + " member replace), or else write the stored address in members",
+                    member.name(), own.address(), member.address()));
+  }
+
+  /**
+   * Returns the current problems.
+   *
+   * @param refused the members that run with another data directory
+   * @param isReached whether any other voter exchanges heartbeats with this node in both directions
+   * @param loopbackWarning present if this node's Raft port is on loopback and a member is not
+   */
+  public List<Problem> problems(
+      List<String> refused, boolean isReached, Optional<String> loopbackWarning) {
+    List<Problem> problems = new ArrayList<>();
+    for (String member : refused) {
+      problems.add(
+          problem(
+              "member-directory",
+              "member "
+                  + member
+                  + " has started with another data directory than its own, so this node ignores"
+                  + " it",
+              "Stop that member, mount its disk, and start it again; see"
+                  + " docs/operate.md#mount-a-missing-data-disk"));
+    }
+    for (MemberStatus member : stored) {
+      if (member.self() ? !isReached : !ReplicaHealthChecks.isRecentlySeen(member)) {
+        addressWarning(member)
+            .map(
+                cause ->
+                    problem("member-address", cause, "See docs/operate.md#change-a-nodes-address"))
+            .ifPresent(problems::add);
+      }
+    }
+    if (!isReached) {
+      loopbackWarning
+          .map(cause -> problem("raft-loopback", cause, "See docs/install.md#troubleshoot"))
+          .ifPresent(problems::add);
+    }
+    return problems;
+  }
+
+  // If these cost routes, a readiness check fails as well and says so.
+  private static Problem problem(String name, String cause, String remedy) {
+    return Problem.newBuilder().setName(name).setCause(cause).setRemedy(remedy).build();
+  }
+}
