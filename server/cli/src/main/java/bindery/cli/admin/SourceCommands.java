@@ -25,7 +25,7 @@ public abstract sealed class SourceCommands extends BaseCommand {
   static final String RUNNING_FEEDER_HELP =
       "Stop its feeders first: a running feeder creates the source again, and resyncs.";
   static final String WRONG_SWEEP_HELP =
-      "Do not accept the sweep if the DHCPv6 server has lost its leases, or if an old file was imported.";
+      "Do not accept the sweep if an old file was imported. If the DHCPv6 server has lost its leases, first wait until its clients have renewed.";
 
   @Mixin private ApiArguments api = new ApiArguments();
 
