@@ -44,8 +44,7 @@ public final class MetricHistory implements AutoCloseable {
     private final DoubleSupplier source;
     private final boolean isRate;
 
-    @GuardedBy("values")
-    private final Deque<Double> values = new ArrayDeque<>();
+    @GuardedBy("values") private final Deque<Double> values = new ArrayDeque<>();
 
     // Confined to the sampling thread; null before the first sample.
     private @Nullable Double previous;

@@ -40,56 +40,40 @@ final class SessionActivity {
   private final Open open;
   private final long session;
 
-  @GuardedBy("this")
-  private final GrantCounter grants = new GrantCounter(Instant.now().getEpochSecond());
+  @GuardedBy("this") private final GrantCounter grants = new GrantCounter(Instant.now().getEpochSecond());
 
-  @GuardedBy("this")
-  private OptionalLong endNanos = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong endNanos = OptionalLong.empty();
 
-  @GuardedBy("this")
-  private boolean hasSentHeartbeat;
+  @GuardedBy("this") private boolean hasSentHeartbeat;
 
   // Empty while the node reads nothing, because flow control then also holds back the pings.
-  @GuardedBy("this")
-  private OptionalLong awaitingSinceNanos = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong awaitingSinceNanos = OptionalLong.empty();
 
-  @GuardedBy("this")
-  private boolean isSyncOpen;
+  @GuardedBy("this") private boolean isSyncOpen;
 
-  @GuardedBy("this")
-  private boolean isSyncResumed;
+  @GuardedBy("this") private boolean isSyncResumed;
 
-  @GuardedBy("this")
-  private long syncStartNanos;
+  @GuardedBy("this") private long syncStartNanos;
 
-  @GuardedBy("this")
-  private long receivedLeases;
+  @GuardedBy("this") private long receivedLeases;
 
-  @GuardedBy("this")
-  private long leasesBeforeSync;
+  @GuardedBy("this") private long leasesBeforeSync;
 
   // Only acknowledged leases are shown, because the feeder sends the others again after a failover.
-  @GuardedBy("this")
-  private long acknowledgedLeases;
+  @GuardedBy("this") private long acknowledgedLeases;
 
   // Oldest first.
-  @GuardedBy("this")
-  private final Deque<Received> unacknowledged = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Received> unacknowledged = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean reportsLag;
+  @GuardedBy("this") private boolean reportsLag;
 
-  @GuardedBy("this")
-  private long acknowledgedLagMillis;
+  @GuardedBy("this") private long acknowledgedLagMillis;
 
-  @GuardedBy("this")
-  private long acknowledgedNanos;
+  @GuardedBy("this") private long acknowledgedNanos;
 
-  @GuardedBy("this")
-  private int startPermille = UNKNOWN;
+  @GuardedBy("this") private int startPermille = UNKNOWN;
 
-  @GuardedBy("this")
-  private int permille = UNKNOWN;
+  @GuardedBy("this") private int permille = UNKNOWN;
 
   SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
     this.open = open;
@@ -124,8 +108,7 @@ final class SessionActivity {
     }
   }
 
-  @GuardedBy("this")
-  private void beginSync(long nowNanos) {
+  @GuardedBy("this") private void beginSync(long nowNanos) {
     isSyncOpen = true;
     isSyncResumed = false;
     syncStartNanos = nowNanos;
@@ -142,8 +125,7 @@ final class SessionActivity {
     acknowledgedNanos = nowNanos;
   }
 
-  @GuardedBy("this")
-  private OptionalLong lagMillis(long nowNanos) {
+  @GuardedBy("this") private OptionalLong lagMillis(long nowNanos) {
     if (!reportsLag || endNanos.isPresent()) {
       return OptionalLong.empty();
     }
@@ -208,8 +190,7 @@ final class SessionActivity {
         lagMillis(nowNanos));
   }
 
-  @GuardedBy("this")
-  private SyncProgress progress(long nowNanos) {
+  @GuardedBy("this") private SyncProgress progress(long nowNanos) {
     long leases = Math.max(0, acknowledgedLeases - leasesBeforeSync);
     // The first batches arrive at once, so a shorter time would exaggerate the rate.
     long millis = Math.max(1_000, TimeUnit.NANOSECONDS.toMillis(nowNanos - syncStartNanos));

@@ -69,48 +69,34 @@ public final class RoutePlan {
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
-  @GuardedBy("this")
-  private final CompactRouteMap table = new CompactRouteMap();
+  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
 
-  @GuardedBy("this")
-  private final PrefixLengths lengths = new PrefixLengths();
+  @GuardedBy("this") private final PrefixLengths lengths = new PrefixLengths();
 
-  @GuardedBy("this")
-  private boolean hasNewClaims;
+  @GuardedBy("this") private boolean hasNewClaims;
 
   // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this")
-  private final Deque<Route> misplaced = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private int conflictCount;
+  @GuardedBy("this") private int conflictCount;
 
-  @GuardedBy("this")
-  private ForeignRouteSet foreign = new ForeignRouteSet();
+  @GuardedBy("this") private ForeignRouteSet foreign = new ForeignRouteSet();
 
-  @GuardedBy("this")
-  private ForeignRouteSet foreignBeingRead = foreign;
+  @GuardedBy("this") private ForeignRouteSet foreignBeingRead = foreign;
 
-  @GuardedBy("this")
-  private boolean needsReread;
+  @GuardedBy("this") private boolean needsReread;
 
-  @GuardedBy("this")
-  private int heldBack;
+  @GuardedBy("this") private int heldBack;
 
-  @GuardedBy("this")
-  private long added;
+  @GuardedBy("this") private long added;
 
-  @GuardedBy("this")
-  private long replaced;
+  @GuardedBy("this") private long replaced;
 
-  @GuardedBy("this")
-  private long removed;
+  @GuardedBy("this") private long removed;
 
-  @GuardedBy("this")
-  private long refused;
+  @GuardedBy("this") private long refused;
 
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
@@ -194,16 +180,14 @@ public final class RoutePlan {
     return true;
   }
 
-  @GuardedBy("this")
-  private void checkForeign(int row, Route route) {
+  @GuardedBy("this") private void checkForeign(int row, Route route) {
     if (foreign.contains(route)) {
       table.setFlags(row, FOREIGN);
       needsReread = true;
     }
   }
 
-  @GuardedBy("this")
-  private void claim(int row, long validLifetime) {
+  @GuardedBy("this") private void claim(int row, long validLifetime) {
     int expiry = expiryOf(validLifetime);
     if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
       table.setExpiry(row, expiry);
@@ -299,8 +283,7 @@ public final class RoutePlan {
 
   // The longest match wins, so a held route inside a reported prefix would take that client's
   // traffic.
-  @GuardedBy("this")
-  private void endShadowingRoutes(int now) {
+  @GuardedBy("this") private void endShadowingRoutes(int now) {
     CompactRouteMap rows = table;
     hasNewClaims = false;
     heldBack = 0;
@@ -336,8 +319,7 @@ public final class RoutePlan {
     return devices;
   }
 
-  @GuardedBy("this")
-  private boolean isMissing(int row, Predicate<String> isCovered) {
+  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
     return !table.hasFlag(row, CLAIMED)
         && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
   }
@@ -450,8 +432,7 @@ public final class RoutePlan {
     return changes;
   }
 
-  @GuardedBy("this")
-  private RouteChange change(int row, int now) {
+  @GuardedBy("this") private RouteChange change(int row, int now) {
     boolean isInstalled = table.hasFlag(row, INSTALLED);
     if (isInstalled) {
       replaced++;

@@ -32,11 +32,9 @@ final class ServerSelector implements AutoCloseable {
   private final PipelinePolicy pipelinePolicy;
   private final Requestor all;
 
-  @GuardedBy("this")
-  private @Nullable Split split;
+  @GuardedBy("this") private @Nullable Split split;
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   /**
    * Creates a selector that skips no server yet.

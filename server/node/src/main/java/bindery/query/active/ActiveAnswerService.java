@@ -51,15 +51,12 @@ public final class ActiveAnswerService implements AutoCloseable {
   private final BackgroundRunner runner = new BackgroundRunner("active-leasequery-looks");
 
   // Null while no answer is open.
-  @GuardedBy("this")
-  private @Nullable ChangeDispatcher dispatcher;
+  @GuardedBy("this") private @Nullable ChangeDispatcher dispatcher;
 
   // The check starts with the first answer, and does nothing while no answer is open.
-  @GuardedBy("this")
-  private boolean isCheckStarted;
+  @GuardedBy("this") private boolean isCheckStarted;
 
-  @GuardedBy("this")
-  private int openAnswers;
+  @GuardedBy("this") private int openAnswers;
 
   private final Object checkLock = new Object();
   private long lastClusterTimeMillis;
@@ -143,8 +140,7 @@ public final class ActiveAnswerService implements AutoCloseable {
     }
   }
 
-  @GuardedBy("checkLock")
-  private void checkExpiriesAndClock() {
+  @GuardedBy("checkLock") private void checkExpiriesAndClock() {
     ChangeDispatcher running;
     synchronized (this) {
       running = dispatcher;

@@ -21,14 +21,11 @@ public final class Peers implements AutoCloseable {
   private final PeerSecurity security;
   private final Optional<DirectoryGate> gate;
 
-  @GuardedBy("this")
-  private final Map<String, Peer> peers = new HashMap<>();
+  @GuardedBy("this") private final Map<String, Peer> peers = new HashMap<>();
 
-  @GuardedBy("this")
-  private List<Member> members;
+  @GuardedBy("this") private List<Member> members;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   private record Peer(String address, PeerClient client) {}
 

@@ -21,8 +21,7 @@ final class ReplyFilter<Q, R> extends SimpleForwardingClientCall<Q, R> {
   private final Metadata addedHeaders;
   private final Function<Metadata, Optional<Status>> refusalOf;
 
-  @GuardedBy("this")
-  private boolean isCancelled;
+  @GuardedBy("this") private boolean isCancelled;
 
   ReplyFilter(
       ClientCall<Q, R> call,

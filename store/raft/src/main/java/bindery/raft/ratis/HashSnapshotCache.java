@@ -34,11 +34,9 @@ public final class HashSnapshotCache implements AutoCloseable {
   private final BackgroundRunner timer;
   private final Duration retention;
 
-  @GuardedBy("this")
-  private final Deque<Pinned> snapshots = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Pinned> snapshots = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   private record Pinned(long token, StoreView view) {}
 

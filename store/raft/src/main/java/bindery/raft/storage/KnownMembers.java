@@ -86,13 +86,11 @@ public final class KnownMembers {
     ChecksummedTextFile.repair(file, lines(), onRewritten);
   }
 
-  @GuardedBy("this")
-  private void write() throws IOException {
+  @GuardedBy("this") private void write() throws IOException {
     ChecksummedTextFile.write(file, lines());
   }
 
-  @GuardedBy("this")
-  private String lines() {
+  @GuardedBy("this") private String lines() {
     StringBuilder text = new StringBuilder();
     directoryIds.forEach(
         (name, directoryId) ->

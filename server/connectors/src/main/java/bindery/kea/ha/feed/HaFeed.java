@@ -348,7 +348,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
             ApiException.Kind.OTHER,
             "internal error in the feeding thread (report a bug): " + error,
             error));
-    LOG.error("event=kea_feed_died the feeding thread has died, so the feeder stops; report a bug",
+    LOG.error(
+        "event=kea_feed_died the feeding thread has died, so the feeder stops; report a bug",
         error);
   }
 
