@@ -343,6 +343,21 @@ final class RunningFeederTest {
   }
 
   @Test
+  void importWithNewerGrants_isUndoneIfTheServerConfirmsTheFeedersFile() throws Exception {
+    Path quiet = leaseFile("quiet", 2);
+    Files.setLastModifiedTime(quiet, FileTime.from(Instant.now().minusSeconds(600)));
+    Feeder feeder = new Feeder("live", quiet, 1).awaitOutput("resynced", 1);
+    feeder.tailer.confirmFileWith(() -> true);
+    Path foreign = leaseFile("foreign", 3);
+    grant(foreign, 4, Instant.now());
+
+    succeed("feed kea-csv --yes --source " + source + " " + foreign);
+
+    feeder.awaitOutput("resynced", 2);
+    awaitLeasesOnLink(2);
+  }
+
+  @Test
   void open_displacesOnlyItsOwnInstance_orAnyWithoutOne() throws Exception {
     try (FeedStream first = open(1, 11);
         FeedStream failedOver = open(1, 11)) {

@@ -56,10 +56,11 @@ public final class FeederNameGuard {
    *
    * @param missingSince the first grant of this feeder's server that was not fed, if the rival has
    *     confirmed history beyond it
-   * @param servedTogetherSince since when this server has had grants while the rival's had too. In
-   *     a lease file, these may be the rival's own, as on shared storage
+   * @param unfedSince the earliest time from which grants may be missing. If both servers have
+   *     served, it can be long ago. It proves nothing for a lease file, which may have the rival's
+   *     own grants, as on shared storage
    */
-  public record Takeover(Optional<Instant> missingSince, Optional<Instant> servedTogetherSince) {}
+  public record Takeover(Optional<Instant> missingSince, Optional<Instant> unfedSince) {}
 
   public FeederNameGuard(
       FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {
@@ -181,10 +182,11 @@ public final class FeederNameGuard {
 
   @GuardedBy("this") private void takeOver(TakeoverPolicy wait, CheckFeederResponse other, String address) {
     Instant confirmed = Instant.ofEpochSecond(other.getConfirmedUntil());
+    Optional<Instant> first = toInstant(wait.unfedGrants().first());
     takeover =
         new Takeover(
-            toInstant(wait.unfedGrants().first()).filter(confirmed::isAfter),
-            toInstant(wait.unfedGrants().servedTogetherSince()));
+            first.filter(confirmed::isAfter),
+            toInstant(wait.unfedGrants().servedTogetherSince()).or(() -> first));
     if (wait.hasTakenOverClients()) {
       replacesInstance = OptionalLong.of(other.getInstance());
       LOG.warn(

@@ -269,6 +269,18 @@ final class TakeoverByGrantsTest {
   }
 
   @Test
+  void olderNode_whichReportsNoConfirmations_leavesTheUnfedGrantsKnown() throws Exception {
+    Instant first = Instant.ofEpochSecond(seconds);
+    serve(1, 3);
+    other.setState(SessionState.CLOSED).clearGrants().clearConfirmedUntil();
+    guard.reload();
+
+    assertThat(takesOverAfter(HOUR)).isEqualTo(5);
+
+    assertThat(guard.consumeTakeover().orElseThrow().unfedSince()).contains(first);
+  }
+
+  @Test
   void importAndSessionAtAnOlderNode_areNotDisplaced() throws Exception {
     serve(1, 10);
     other.setLongRunning(false);

@@ -205,6 +205,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
                     auxiliaryServers,
                     reporter,
                     links -> checker.reportLinkProblems(links::problems));
+            tailer.confirmFileWith(checker::isLeaseFileConfirmed);
             findings.guardWith(tailer.guard());
             findings.start();
             return tailer;

@@ -27,6 +27,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -66,6 +67,8 @@ public final class LeaseFileTailer {
   private final SourceWatcher watcher;
   private final LineLimit importWarnings =
       new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
+
+  private volatile BooleanSupplier isFileConfirmed = () -> false;
 
   /** A periodic task that runs alongside the tailer on its own thread. */
   public interface BackgroundTask {
@@ -141,9 +144,15 @@ public final class LeaseFileTailer {
     return guard;
   }
 
+  /** Sets a check that the running server writes the tailer's file. Any import is then undone. */
+  public void confirmFileWith(BooleanSupplier check) {
+    isFileConfirmed = check;
+  }
+
   // The server may have moved to another file, and the operator may have imported that one.
   private boolean undoImport(Instant newestGrant) {
-    if (options.file().toFile().lastModified() < newestGrant.toEpochMilli()) {
+    if (options.file().toFile().lastModified() < newestGrant.toEpochMilli()
+        && !isFileConfirmed.getAsBoolean()) {
       if (importWarnings.admits()) {
         LOG.warn(
             "event=import_kept {}, and may have grants that are newer than {}; the feeder keeps the imported leases until the DHCP server writes to that file; if the server now uses another file, restart the feeder with it; if the import was wrong, reload the feeder",

@@ -24,6 +24,8 @@ public final class KeaChecker {
 
   // A node refuses a report with more.
   private static final int FINDINGS_MAX = 16;
+  private static final Set<KeaRequirement> LEASE_FILE_REQUIREMENTS =
+      Set.of(KeaRequirement.LEASE_FILE, KeaRequirement.MEMFILE, KeaRequirement.MISSED_GRANTS);
 
   private final KeaConfigMonitor monitor;
   private final FeederChecks feeder;
@@ -35,6 +37,7 @@ public final class KeaChecker {
   private final Cooldown nextGrantCount;
   private Optional<KeaConfig> lastConfig = Optional.empty();
   private String lastActivity = "";
+  private volatile boolean isLeaseFileConfirmed;
   private volatile Supplier<Map<KeaRequirement, String>> linkProblems = Map::of;
 
   /**
@@ -86,7 +89,19 @@ public final class KeaChecker {
           "Kea's statistics show new leases, but no update has reached the feeder");
     }
     problems.putAll(linkProblems.get());
+    isLeaseFileConfirmed =
+        state.serverFailure().isEmpty()
+            && state.config().filter(KeaConfig::isFromServer).isPresent()
+            && LEASE_FILE_REQUIREMENTS.stream().noneMatch(problems::containsKey);
     return toFindings(problems, accepted);
+  }
+
+  /**
+   * Returns whether the running Kea wrote the feeder's lease file at the last check. A
+   * configuration file does not show that, because its server may have stopped. Thread-safe.
+   */
+  public boolean isLeaseFileConfirmed() {
+    return isLeaseFileConfirmed;
   }
 
   // Kea logs each command, and its counters add nothing while updates arrive.

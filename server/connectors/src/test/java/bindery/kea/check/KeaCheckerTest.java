@@ -103,6 +103,14 @@ final class KeaCheckerTest {
     return checker.check().stream().map(Finding::getName).toList();
   }
 
+  @Test
+  void leaseFile_isNotConfirmedByAConfigurationFile() throws InterruptedException {
+    KeaChecker checker = csv(leases);
+
+    assertThat(names(checker)).isEmpty();
+    assertThat(checker.isLeaseFileConfirmed()).isFalse();
+  }
+
   // In the second column, & stands for the first.
   @ParameterizedTest
   @CsvSource(

@@ -384,7 +384,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     @Override
     public void onTakeover(FeederNameGuard.Takeover takeover) {
       // Kea sends a backup only its own grants.
-      gaps.onTakeover(takeover.servedTogetherSince().or(takeover::missingSince));
+      gaps.onTakeover(takeover.unfedSince());
       onRestored.run();
     }
 
