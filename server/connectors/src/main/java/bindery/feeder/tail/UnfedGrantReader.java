@@ -32,7 +32,7 @@ final class UnfedGrantReader implements AutoCloseable {
   private final Duration pollInterval;
   private LeaseJournal.@Nullable Tail tail;
   private @Nullable UnfedGrants grants;
-  private boolean hasReachedEnd;
+
   private Duration initialReadTime = Duration.ZERO;
 
   UnfedGrantReader(
@@ -54,7 +54,7 @@ final class UnfedGrantReader implements AutoCloseable {
       return RETRY_DELAY;
     }
     long startNanos = System.nanoTime();
-    boolean isInitialRead = !hasReachedEnd;
+    boolean isInitialRead = tail == null || !tail.hasReadInitialContent();
     try {
       Duration delay = read(current.get());
       if (isInitialRead) {
@@ -66,7 +66,18 @@ final class UnfedGrantReader implements AutoCloseable {
       LOG.debug("cannot read the lease file while waiting for the name: {}", e.toString());
       Duration pause = RETRY_DELAY.plus(initialReadTime.multipliedBy(PAUSE_FACTOR));
       close();
-      return pause;
+      return reopen() ? pause : pollInterval;
+    }
+  }
+
+  // Opening reads no row. It must precede the pause, so that the rows which the server appends
+  // meanwhile are not taken for a part of the copy.
+  private boolean reopen() {
+    try {
+      tail = journal.open();
+      return true;
+    } catch (IOException e) {
+      return false; // the next poll logs the reason
     }
   }
 
@@ -74,24 +85,25 @@ final class UnfedGrantReader implements AutoCloseable {
     LeaseJournal.Tail open = tail == null ? journal.open() : tail;
     tail = open;
     for (int i = 0; i < ROWS_PER_STEP; i++) {
+      boolean isAppended = open.hasReadInitialContent();
       FeedEntry entry = open.next();
       if (entry == null) {
-        hasReachedEnd = true;
+
         return pollInterval;
       }
       if (entry instanceof FeedEntry.Update update) {
-        record(update.exchange(), into);
+        record(update.exchange(), isAppended, into);
       }
     }
     return Duration.ZERO;
   }
 
-  private void record(Exchange exchange, UnfedGrants into) {
+  private void record(Exchange exchange, boolean isAppended, UnfedGrants into) {
     long ageSeconds = clock.instant().getEpochSecond() - exchange.getCltt();
-    if (hasReachedEnd && Math.abs(ageSeconds) <= FRESH_SECONDS) {
+    if (isAppended && Math.abs(ageSeconds) <= FRESH_SECONDS) {
       into.addLive(exchange);
     } else if (ageSeconds >= -FRESH_SECONDS) {
-      if (hasReachedEnd) {
+      if (isAppended) {
         into.onFileCopied();
       }
       into.addStored(exchange);
@@ -103,7 +115,7 @@ final class UnfedGrantReader implements AutoCloseable {
   public synchronized void close() {
     LeaseJournal.Tail open = tail;
     tail = null;
-    hasReachedEnd = false;
+
     initialReadTime = Duration.ZERO;
     try {
       if (open != null) {
