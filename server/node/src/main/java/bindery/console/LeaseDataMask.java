@@ -59,6 +59,9 @@ final class LeaseDataMask {
   private static final Pattern HEX =
       Pattern.compile("\\p{XDigit}{8}|^(?:0x)?[\\p{XDigit}./-]{6,}$");
 
+  // The name of a file can have a date or a serial number, and no identifier begins like it.
+  private static final Pattern PATH = Pattern.compile("/\\p{L}[^/]*/");
+
   private LeaseDataMask() {}
 
   static String apply(String message) {
@@ -83,6 +86,7 @@ final class LeaseDataMask {
 
   private static boolean isPublic(String word) {
     return NUMBERS.stream().anyMatch(number -> number.matcher(word).matches())
-        || (NAME.matcher(word).matches() && !HEX.matcher(word).find());
+        || (NAME.matcher(word).matches()
+            && (PATH.matcher(word).lookingAt() || !HEX.matcher(word).find()));
   }
 }

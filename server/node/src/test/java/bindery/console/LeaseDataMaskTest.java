@@ -85,6 +85,7 @@ final class LeaseDataMaskTest {
         "the certificate is valid until 2027-03-17T14:00:00Z",
         "source kea-01 has a clock that is 12.5s ahead: expected less than 5s, or -3 ms in 1h30m",
         "feeder ha at db1:5470 (via node dc2) cannot reach http://127.0.0.1:8005/ of Kea 3.0.2",
+        "/etc/bindery/tls-20261231/ca.crt expires soon",
         "93% of /var/lib/bindery is used; 1,000 leases of link kea1/12 expire in 30d.",
         "source büro's certificate: see docs/secure.md#renew-certificates"
       })
