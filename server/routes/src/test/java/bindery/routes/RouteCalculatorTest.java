@@ -211,7 +211,7 @@ final class RouteCalculatorTest {
     "ppp0, fe80::1, fe80::1, via fe80::1 dev ppp0",
     "ppp0, ::, ::, via fe80::1 dev ppp0",
     "ppp0, fe80::2, fe80::3, peer is fe80::2; add Kea's binding-variables",
-    "line7, fe80::2, fe80::1, that peer is on ppp1",
+    "ppp0, fe80::2, fe80::1, that peer is on ppp1",
     "line7, fe80::2, fe80::3, via fe80::1 dev line7"
   })
   void pppSession_getsOnlyTheLeaseOfItsOwnPeer(
@@ -224,5 +224,17 @@ final class RouteCalculatorTest {
 
     assertThat(withId(LINK, name(session))).contains(expected);
     assertThat(withId(LINK, index(11))).contains(expected);
+  }
+
+  @Test
+  void fixedSessionName_identifiesTheSubscriber_butItsIndexDoesNot() {
+    host =
+        RouteSamples.host(
+            UP,
+            RouteSamples.session("line7", 11, "fe80::2"),
+            RouteSamples.session("ppp1", 12, "fe80::1"));
+
+    assertThat(withId(LINK, name("line7"))).isEqualTo("via fe80::1 dev line7");
+    assertThat(withId(LINK, index(11))).contains("that peer is on ppp1");
   }
 }
