@@ -56,7 +56,7 @@ public final class FeederLifecycle {
       throw failure;
     }
 
-    /** Tells the operator why the feeder skips to a higher epoch. */
+    /** Reports to the operator why the feeder skips to a higher epoch. */
     void onEpochRaised(EpochConflict reason, ApiException refusal);
 
     /** Returns the epoch of a new session, at least the given one. It may store it. */

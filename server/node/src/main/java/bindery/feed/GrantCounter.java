@@ -7,7 +7,7 @@ import bindery.v1.LeaseUpdate;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Summarizes the grants of one feeder session, so that another feeder can tell whether this one's
+ * Summarizes the grants of one feeder session, so that another feeder can check whether this one's
  * server still serves clients. Not thread-safe.
  */
 final class GrantCounter {

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
  * recorded one.
  *
  * <p>A majority of the members can start with empty directories, as when their disks are not
- * mounted. They admit each other and found a new cluster, which Ratis cannot tell from the real
- * one. So each call and each reply on the Raft port has a header with the id of its sender's
+ * mounted. They admit each other and found a new cluster, which Ratis cannot distinguish from the
+ * real one. So each call and each reply on the Raft port has a header with the id of its sender's
  * directory. Replies matter too: Ratis takes a later term from them, and they carry checkpoints.
  *
  * <p>Version 0.6.0 and older send no such header. The id in their latest heartbeat is used instead,
@@ -100,7 +100,7 @@ public final class DirectoryGate implements ServerInterceptor {
     return headers;
   }
 
-  // A heartbeat must always pass, because its reply tells a node that it is refused.
+  // A heartbeat must always pass, because a node learns from the reply that it is refused.
   private static boolean isHeartbeat(MethodDescriptor<?, ?> method) {
     return method.getFullMethodName().equals(PeerMethods.HELLO.getFullMethodName());
   }
