@@ -42,7 +42,7 @@ public final class StatusPageJson {
   private static final int ANSWERS_SHOWN_MAX = 100;
   private static final Duration CENSUS_WAIT = Duration.ofSeconds(2);
   private static final BindingCensus NOT_COUNTED =
-      new BindingCensus(0, 0, 0, 0, /* isPartial= */ true, Map.of(), Map.of(), Map.of());
+      new BindingCensus(0, 0, 0, 0, 0, /* isPartial= */ true, Map.of(), Map.of(), Map.of());
 
   private final NodeInfo nodeInfo;
   private final Replica replica;
@@ -238,6 +238,7 @@ public final class StatusPageJson {
     root.put("bindings", bindingCensus.bindings());
     root.put("bindings_partial", bindingCensus.isPartial());
     root.put("bindings_revision", bindingCensus.revision());
+    root.put("leases_without_relay_data", bindingCensus.leasesWithoutRelayData());
     putGroups(
         root,
         "links",

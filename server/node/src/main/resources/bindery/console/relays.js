@@ -86,7 +86,14 @@ async function refresh(status) {
   }
 }
 
+function relayDataNote({ bindings_counted: isCounted, leases_without_relay_data: count }) {
+  if (!isCounted) return "";
+  if (count === 0) return "No live lease lacks relay data.";
+  return `${plural(count, "live lease")} without relay data. Such a lease may have no next hop, and no known line or relay.`;
+}
+
 export function showRelays(status) {
+  update(byId("relay-data"), relayDataNote(status));
   if (!status.search.allowed) {
     showCensus(status, "Hidden while search is off, because queries can name clients.");
     nextRefresh = 0;

@@ -16,7 +16,7 @@ final class AnswerSizeEstimatorTest {
 
   private static BindingCensus census(boolean isPartial) {
     return new BindingCensus(
-        9, 60, 60, 0, isPartial, Map.of(0, 10L, 1, 20L, 2, 30L), Map.of(RELAY, 25L), Map.of());
+        9, 60, 60, 0, 60, isPartial, Map.of(0, 10L, 1, 20L, 2, 30L), Map.of(RELAY, 25L), Map.of());
   }
 
   @Test

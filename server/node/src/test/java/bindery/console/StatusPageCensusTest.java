@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class StatusPageCensusTest {
   private static final BindingCensus COUNT =
-      new BindingCensus(9, 60, 60, 0, false, Map.of(1, 60L), Map.of(), Map.of());
+      new BindingCensus(9, 60, 60, 0, 60, false, Map.of(1, 60L), Map.of(), Map.of());
 
   private final AtomicInteger counts = new AtomicInteger();
 

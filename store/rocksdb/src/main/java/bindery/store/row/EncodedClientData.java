@@ -244,6 +244,18 @@ public final class EncodedClientData {
     return isLiveFrom(leasesFrom, 0, now);
   }
 
+  /** Returns the number of leases that have not expired at the given time. */
+  public int liveLeaseCount(long now) {
+    int live = 0;
+    int lease = leasesFrom;
+    for (int i = 0; lease < leasesEnd; i++) {
+      int next = nextLeaseOffset(lease);
+      live += validEnd(lease, i) > now ? 1 : 0;
+      lease = next;
+    }
+    return live;
+  }
+
   private boolean isLiveFrom(int from, int leaseIndex, long now) {
     if (now < earliestEnd()) {
       return from < leasesEnd;

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param bindings including those whose leases have all expired; likewise {@code byLink}
  * @param live the bindings with a live lease
  * @param withRelayData those of them that have relay data
+ * @param leasesWithoutRelayData the live leases of the other live bindings
  * @param isPartial true if counting reached the limit on rows, links or relays
  * @param byLink by link id; 0 for bindings without a link
  * @param byRelay the bindings with a live lease, by the relay-IDs of the newest relayed exchange
@@ -35,6 +36,7 @@ public record BindingCensus(
     long bindings,
     long live,
     long withRelayData,
+    long leasesWithoutRelayData,
     boolean isPartial,
     Map<Integer, Long> byLink,
     Map<Duid, Long> byRelay,
@@ -67,6 +69,7 @@ public record BindingCensus(
     long bindings = 0;
     long live = 0;
     long withRelayData = 0;
+    long leasesWithoutRelayData = 0;
     long relayed = 0;
     boolean hasOverflow = false;
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.BINDING)) {
@@ -78,6 +81,7 @@ public record BindingCensus(
           int size = row.copyRelayData(relayData, 0);
           live++;
           withRelayData += size > 0 ? 1 : 0;
+          leasesWithoutRelayData += size > 0 ? 0 : row.liveLeaseCount(now);
           Ipv6Address linkAddress = linkAddressWithoutRelayId(relayData, size);
           hasOverflow |= linkAddress != null && !increment(byLinkAddress, linkAddress);
         }
@@ -94,7 +98,15 @@ public record BindingCensus(
     }
     boolean isPartial = hasOverflow || bindings >= rowsMax || relayed >= rowsMax;
     return new BindingCensus(
-        revision, bindings, live, withRelayData, isPartial, byLink, byRelay, byLinkAddress);
+        revision,
+        bindings,
+        live,
+        withRelayData,
+        leasesWithoutRelayData,
+        isPartial,
+        byLink,
+        byRelay,
+        byLinkAddress);
   }
 
   private static EncodedClientData read(

@@ -40,7 +40,7 @@ final class BindingCensusTest {
         StoreView view = store.view()) {
       assertThat(census(view, ALL))
           .isEqualTo(
-              new BindingCensus(view.revision(), 0, 0, 0, false, Map.of(), Map.of(), Map.of()));
+              new BindingCensus(view.revision(), 0, 0, 0, 0, false, Map.of(), Map.of(), Map.of()));
     }
   }
 
