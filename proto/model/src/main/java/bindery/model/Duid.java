@@ -51,6 +51,17 @@ public record Duid(Bytes octets) implements Comparable<Duid> {
     return octets.compareTo(other.octets);
   }
 
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Duid that && octets.equals(that.octets);
+  }
+
+  @Override
+  public int hashCode() {
+    return octets.hashCode();
+  }
+
   @Override
   public String toString() {
     return octets.hex();

@@ -150,7 +150,8 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
   public Ipv6Address masked(int length) {
     long highMask = length >= 64 ? -1L : length == 0 ? 0 : -1L << (64 - length);
     long lowMask = length >= 128 ? -1L : length <= 64 ? 0 : -1L << (128 - length);
-    return new Ipv6Address(high & highMask, low & lowMask);
+    boolean isUnchanged = (high & highMask) == high && (low & lowMask) == low;
+    return isUnchanged ? this : new Ipv6Address(high & highMask, low & lowMask);
   }
 
   private static long readLong(byte[] octets, int offset) {
@@ -174,6 +175,17 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
   public int compareTo(Ipv6Address other) {
     int byHigh = Long.compareUnsigned(high, other.high);
     return byHigh != 0 ? byHigh : Long.compareUnsigned(low, other.low);
+  }
+
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Ipv6Address that && high == that.high && low == that.low;
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * Long.hashCode(high) + Long.hashCode(low);
   }
 
   /** Returns the canonical text form (RFC 5952). */

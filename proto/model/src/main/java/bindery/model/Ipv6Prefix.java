@@ -65,6 +65,19 @@ public record Ipv6Prefix(Ipv6Address address, int length) implements Comparable<
     return byAddress != 0 ? byAddress : Integer.compare(length, other.length);
   }
 
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Ipv6Prefix that
+        && length == that.length
+        && address.equals(that.address);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * address.hashCode() + length;
+  }
+
   @Override
   public String toString() {
     return address + "/" + length;

@@ -77,6 +77,17 @@ public record LeaseKey(Kind kind, Ipv6Prefix prefix) implements Comparable<Lease
     return byKind != 0 ? byKind : prefix.compareTo(other.prefix);
   }
 
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof LeaseKey that && kind == that.kind && prefix.equals(that.prefix);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * kind.code + prefix.hashCode();
+  }
+
   /** Returns the address, or the prefix with its length. */
   @Override
   public String toString() {

@@ -77,6 +77,17 @@ public record RemoteId(Bytes octets) implements Comparable<RemoteId> {
     return octets.compareTo(other.octets);
   }
 
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof RemoteId that && octets.equals(that.octets);
+  }
+
+  @Override
+  public int hashCode() {
+    return octets.hashCode();
+  }
+
   /** Returns {@code ENTERPRISE:HEX}. */
   @Override
   public String toString() {

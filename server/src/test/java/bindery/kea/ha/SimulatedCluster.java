@@ -126,7 +126,7 @@ final class SimulatedCluster implements AutoCloseable {
             number,
             lastByte(binding.client().octets()),
             DhcpTime.toUnixSeconds(binding.indexedLease(key).granted()),
-            lastByte(binding.remoteIds().first().octets()),
+            lastByte(binding.remoteIds().get(0).octets()),
             SimulatedLease.State.HELD);
   }
 

@@ -154,8 +154,7 @@ public final class BindingArbitraries {
     binding.setRelayData(relayData);
     binding.setOptions(options);
     binding.setHardwareAddress(options.size() > 32 ? Bytes.EMPTY : options);
-    binding.relayIds().addAll(relays);
-    binding.remoteIds().addAll(remotes);
+    binding.setIds(List.copyOf(relays), List.copyOf(remotes));
     leases.forEach(binding::put);
     return binding;
   }

@@ -21,16 +21,12 @@ public record ClientLine(Bytes relayData, List<Duid> relayIds, List<RemoteId> re
   public static final ClientLine UNKNOWN = new ClientLine(Bytes.EMPTY, List.of(), List.of());
 
   public static ClientLine of(BindingRecord binding) {
-    return new ClientLine(
-        binding.relayData(), List.copyOf(binding.relayIds()), List.copyOf(binding.remoteIds()));
+    return new ClientLine(binding.relayData(), binding.relayIds(), binding.remoteIds());
   }
 
   public static ClientLine of(DecodedExchange exchange) {
     return exchange.relayed()
-        ? new ClientLine(
-            exchange.relayData(),
-            List.copyOf(exchange.relayIds()),
-            List.copyOf(exchange.remoteIds()))
+        ? new ClientLine(exchange.relayData(), exchange.relayIds(), exchange.remoteIds())
         : UNKNOWN;
   }
 

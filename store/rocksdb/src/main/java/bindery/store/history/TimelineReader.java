@@ -326,8 +326,8 @@ public final class TimelineReader {
         new Period(
             key,
             owner,
-            List.copyOf(binding.relayIds()),
-            List.copyOf(binding.remoteIds()),
+            binding.relayIds(),
+            binding.remoteIds(),
             binding.relayData(),
             binding.hardwareAddress(),
             lease.hostname(),

@@ -1,6 +1,7 @@
 package bindery.store.model;
 
 import bindery.model.Ipv6Address;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,5 +18,20 @@ public record LinkHint(String name, int source, long subnet, @Nullable Ipv6Addre
 
   public boolean hasSubnet() {
     return source != 0;
+  }
+
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof LinkHint that
+        && source == that.source
+        && subnet == that.subnet
+        && name.equals(that.name)
+        && Objects.equals(linkAddress, that.linkAddress);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(name, source, subnet, linkAddress);
   }
 }

@@ -210,6 +210,9 @@ public final class Topology {
 
   // Avoids streams: this runs for every lease, also before the JIT compiler has warmed up.
   private static Optional<Link> unique(List<Link> candidates) {
+    if (candidates.size() == 1) {
+      return Optional.of(candidates.get(0));
+    }
     Link found = null;
     for (Link candidate : candidates) {
       if (found != null && found.getId() != candidate.getId()) {

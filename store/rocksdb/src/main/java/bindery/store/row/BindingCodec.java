@@ -2,10 +2,12 @@ package bindery.store.row;
 
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
+import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
+import bindery.model.RemoteId;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LinkHint;
 import bindery.store.model.StoreDamagedException;
@@ -166,7 +168,7 @@ public final class BindingCodec {
     binding.setScheduledExpiry(in.varint() - 1);
     binding.setHardwareAddress(in.lengthPrefixed(TEXT_MAX));
     try {
-      in.ids(binding.relayIds(), binding.remoteIds());
+      binding.setIds(in.ids(Duid.SIZE_MAX, Duid::new), in.ids(RemoteId.SIZE_MAX, RemoteId::new));
       readLeases(clientData, row, in, binding);
     } catch (IllegalArgumentException e) {
       throw new StoreDamagedException("corrupt binding row of " + key + ": " + e.getMessage(), e);

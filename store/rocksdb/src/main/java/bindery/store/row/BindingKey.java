@@ -99,6 +99,20 @@ public record BindingKey(int link, Duid client, long part) implements Comparable
     return byLink != 0 ? byLink : client.compareTo(other.client);
   }
 
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof BindingKey that
+        && link == that.link
+        && part == that.part
+        && client.equals(that.client);
+  }
+
+  @Override
+  public int hashCode() {
+    return 31 * (31 * link + client.hashCode()) + Long.hashCode(part);
+  }
+
   @Override
   public String toString() {
     return "client " + client + " on link " + Integer.toUnsignedString(link);

@@ -7,12 +7,10 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.model.UpdateLimits;
 import bindery.store.model.StoreDamagedException;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
@@ -44,8 +42,9 @@ public final class BindingRecord {
   private Bytes options = Bytes.EMPTY;
   private Bytes hardwareAddress = Bytes.EMPTY;
   private long scheduledExpiry = NOT_SCHEDULED;
-  private final SortedSet<Duid> relayIds = new TreeSet<>();
-  private final SortedSet<RemoteId> remoteIds = new TreeSet<>();
+  private List<Duid> relayIds = List.of();
+  private List<RemoteId> remoteIds = List.of();
+  private long idBytes;
   private final SortedMap<LeaseKey, LeaseRecord> leases = new TreeMap<>();
   private final SortedMap<LeaseKey, LeaseRecord> leasesView =
       Collections.unmodifiableSortedMap(leases);
@@ -148,12 +147,21 @@ public final class BindingRecord {
   }
 
   /** Replaces the relay data and the ids. */
-  public void setLine(Bytes data, Collection<Duid> relays, Collection<RemoteId> remotes) {
+  public void setLine(Bytes data, List<Duid> relays, List<RemoteId> remotes) {
     setRelayData(data);
-    relayIds.clear();
-    relayIds.addAll(relays);
-    remoteIds.clear();
-    remoteIds.addAll(remotes);
+    setIds(relays, remotes);
+  }
+
+  /** Replaces the ids. The lists may have any order, and may repeat an id. */
+  public void setIds(List<Duid> relays, List<RemoteId> remotes) {
+    relayIds = ascending(relays);
+    remoteIds = ascending(remotes);
+    idBytes = idBytes(relayIds, remoteIds);
+  }
+
+  /** Returns the distinct ids in ascending order, as an immutable list. */
+  static <T extends Comparable<T>> List<T> ascending(List<T> ids) {
+    return List.copyOf(ids.size() < 2 ? ids : new TreeSet<>(ids));
   }
 
   /** Returns the encoded options that a requestor may request, at most 65,535 octets. */
@@ -184,17 +192,17 @@ public final class BindingRecord {
     scheduledExpiry = time;
   }
 
-  /** Returns the mutable set of relay-IDs of the newest relayed exchange. */
-  public SortedSet<Duid> relayIds() {
+  /** Returns the relay-IDs of the newest relayed exchange, ascending and immutable. */
+  public List<Duid> relayIds() {
     return relayIds;
   }
 
-  /** Returns the mutable set of remote-IDs of the newest relayed exchange. */
-  public SortedSet<RemoteId> remoteIds() {
+  /** Returns the remote-IDs of the newest relayed exchange, ascending and immutable. */
+  public List<RemoteId> remoteIds() {
     return remoteIds;
   }
 
-  public boolean hasIds(SortedSet<Duid> relays, SortedSet<RemoteId> remotes) {
+  public boolean hasIds(List<Duid> relays, List<RemoteId> remotes) {
     return relayIds.equals(relays) && remoteIds.equals(remotes);
   }
 
@@ -235,21 +243,21 @@ public final class BindingRecord {
 
   /** Returns an upper bound for the size of the row without its leases. */
   public long attributeBytes() {
-    return attributeBytes(relayData, options, hardwareAddress, relayIds, remoteIds);
+    return attributeBytes(relayData, options, hardwareAddress, idBytes);
   }
 
-  static long attributeBytes(
-      Bytes relayData,
-      Bytes options,
-      Bytes hardwareAddress,
-      SortedSet<Duid> relayIds,
-      SortedSet<RemoteId> remoteIds) {
-    long bytes = FIXED_BYTES + relayData.size() + options.size() + hardwareAddress.size();
-    for (Duid id : relayIds) {
-      bytes += ID_BYTES + id.octets().size();
+  static long attributeBytes(Bytes relayData, Bytes options, Bytes hardwareAddress, long idBytes) {
+    return FIXED_BYTES + relayData.size() + options.size() + hardwareAddress.size() + idBytes;
+  }
+
+  /** Returns an upper bound for the size of the ids in the row. */
+  static long idBytes(List<Duid> relayIds, List<RemoteId> remoteIds) {
+    long bytes = 0;
+    for (int i = 0; i < relayIds.size(); i++) {
+      bytes += ID_BYTES + relayIds.get(i).octets().size();
     }
-    for (RemoteId id : remoteIds) {
-      bytes += ID_BYTES + id.octets().size();
+    for (int i = 0; i < remoteIds.size(); i++) {
+      bytes += ID_BYTES + remoteIds.get(i).octets().size();
     }
     return bytes;
   }
@@ -279,8 +287,7 @@ public final class BindingRecord {
     setRelayData(Bytes.EMPTY);
     options = Bytes.EMPTY;
     hardwareAddress = Bytes.EMPTY;
-    relayIds.clear();
-    remoteIds.clear();
+    setIds(List.of(), List.of());
   }
 
   /** Returns the earliest lease expiry, or {@link Long#MAX_VALUE} if no lease expires. */

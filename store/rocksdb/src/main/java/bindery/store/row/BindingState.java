@@ -28,6 +28,19 @@ public record BindingState(
     storedLeases = List.copyOf(storedLeases);
   }
 
+  public BindingState(
+      List<Duid> relayIds,
+      List<RemoteId> remoteIds,
+      Bytes hardwareAddress,
+      List<StoredLease> storedLeases) {
+    this(toSet(relayIds), toSet(remoteIds), hardwareAddress, storedLeases);
+  }
+
+  // Set.copyOf would first build a HashSet.
+  private static <T> Set<T> toSet(List<T> ids) {
+    return ids.size() == 1 ? Set.of(ids.get(0)) : Set.copyOf(ids);
+  }
+
   /** Returns an immutable list, which the constructor does not copy again. */
   public static List<StoredLease> toStoredLeases(Collection<LeaseRecord> leases) {
     StoredLease[] storedLeases = new StoredLease[leases.size()];

@@ -20,8 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param cltt seconds since 2000
  * @param linkName empty if not given
  * @param linkAddress the innermost non-zero link-address; null if there is none
+ * @param relayIds ascending and immutable; likewise {@code remoteIds}
  */
 public record DecodedExchange(
     @Nullable Duid client,
@@ -43,8 +43,8 @@ public record DecodedExchange(
     @Nullable Ipv6Address linkAddress,
     boolean relayed,
     Bytes relayData,
-    SortedSet<Duid> relayIds,
-    SortedSet<RemoteId> remoteIds,
+    List<Duid> relayIds,
+    List<RemoteId> remoteIds,
     Bytes options,
     Bytes hardwareAddress,
     boolean copy,
@@ -135,15 +135,13 @@ public record DecodedExchange(
 
   private static DecodedExchange decodeFields(Exchange message) throws RejectedItemException {
     Duid client = message.getClient().isEmpty() ? null : new Duid(bytes(message.getClient()));
-    SortedSet<Duid> relayIds = new TreeSet<>();
-    message.getRelayIdsList().forEach(id -> relayIds.add(new Duid(bytes(id))));
-    SortedSet<RemoteId> remoteIds = new TreeSet<>();
-    message.getRemoteIdsList().forEach(id -> remoteIds.add(new RemoteId(bytes(id))));
+    List<Duid> relayIds = decodeIds(message.getRelayIdsList(), Duid::new);
+    List<RemoteId> remoteIds = decodeIds(message.getRemoteIdsList(), RemoteId::new);
     List<DecodedLease> leases = new ArrayList<>(message.getLeasesCount());
     Set<LeaseKey> seen = new HashSet<>();
     for (Lease lease : message.getLeasesList()) {
       DecodedLease decoded = decodeLease(lease);
-      if (!seen.add(decoded.key())) {
+      if (message.getLeasesCount() > 1 && !seen.add(decoded.key())) {
         throw new RejectedItemException(
             RejectReason.BAD_ADDRESS,
             decoded.key() + " appears twice in one exchange (expected once)");
@@ -179,6 +177,18 @@ public record DecodedExchange(
         message.getCurrent(),
         message.getReportConflicts(),
         leases);
+  }
+
+  private static <T extends Comparable<T>> List<T> decodeIds(
+      List<ByteString> encoded, Function<Bytes, T> toId) {
+    if (encoded.size() == 1) {
+      return List.of(toId.apply(bytes(encoded.get(0))));
+    }
+    List<T> ids = new ArrayList<>(encoded.size());
+    for (ByteString id : encoded) {
+      ids.add(toId.apply(bytes(id)));
+    }
+    return BindingRecord.ascending(ids);
   }
 
   private static DecodedLease decodeLease(Lease lease) throws RejectedItemException {
@@ -221,7 +231,8 @@ public record DecodedExchange(
   }
 
   public long attributeBytes() {
-    return BindingRecord.attributeBytes(relayData, options, hardwareAddress, relayIds, remoteIds);
+    return BindingRecord.attributeBytes(
+        relayData, options, hardwareAddress, BindingRecord.idBytes(relayIds, remoteIds));
   }
 
   public LinkHint hint(int source) {

@@ -34,14 +34,17 @@ public record FormerBinding(
   public static FormerBinding of(BindingRecord binding, LevelRules rules) {
     long lineBytes =
         BindingRecord.attributeBytes(
-            binding.relayData(), Bytes.EMPTY, Bytes.EMPTY, binding.relayIds(), binding.remoteIds());
+            binding.relayData(),
+            Bytes.EMPTY,
+            Bytes.EMPTY,
+            BindingRecord.idBytes(binding.relayIds(), binding.remoteIds()));
     boolean keepsRelayData =
         rules.storesLinePerLease()
             && BindingRecord.rowBytes(lineBytes, binding.relayIds().size()) <= LINE_ROW_BYTES_MAX;
     return new FormerBinding(
         binding.link(),
-        List.copyOf(binding.relayIds()),
-        List.copyOf(binding.remoteIds()),
+        binding.relayIds(),
+        binding.remoteIds(),
         keepsRelayData ? binding.relayData() : Bytes.EMPTY);
   }
 }

@@ -3,8 +3,8 @@ package bindery.store.row;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.RemoteId;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
   private static final int FORMAT_WITH_FORMER = 2;
   private static final int FORMAT_WITH_SOURCE = 3;
   private static final int FORMAT_WITH_RELAY_DATA = 4;
-  private static final int IDS_MAX = 0xffff;
+  private static final int OWNER_OFFSET_MAX = 7; // format, kind and source
   private static final int OWNED = 1;
   private static final int ENDED = 2;
   private static final int ABSENT = 3;
@@ -54,6 +54,20 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
       throw new IllegalArgumentException(
           "a lease row must have an owner or a tombstone, and not both");
     }
+  }
+
+  // The generated equals and hashCode are slow without the C2 compiler.
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof LeaseOwnerRow that
+        && source == that.source
+        && Objects.equals(owner, that.owner)
+        && Objects.equals(tombstone, that.tombstone);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(owner, source, tombstone);
   }
 
   public static LeaseOwnerRow ownedBy(BindingKey owner) {
@@ -118,15 +132,11 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
 
   private static FormerBinding readFormer(RowDecoder in, int format) {
     int link = (int) in.varint();
-    List<Duid> relayIds = new ArrayList<>();
-    List<RemoteId> remoteIds = new ArrayList<>();
+    List<Duid> relayIds;
+    List<RemoteId> remoteIds;
     try {
-      for (int count = in.count(IDS_MAX); count > 0; count--) {
-        relayIds.add(new Duid(in.lengthPrefixed(Duid.SIZE_MAX)));
-      }
-      for (int count = in.count(IDS_MAX); count > 0; count--) {
-        remoteIds.add(new RemoteId(in.lengthPrefixed(RemoteId.SIZE_MAX)));
-      }
+      relayIds = in.ids(Duid.SIZE_MAX, Duid::new);
+      remoteIds = in.ids(RemoteId.SIZE_MAX, RemoteId::new);
     } catch (IllegalArgumentException e) {
       throw in.corrupt(String.valueOf(e.getMessage()), "valid relay-IDs and remote-IDs");
     }
@@ -148,11 +158,15 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
    */
   public byte[] encode(boolean includeFormer) {
     if (owner != null) {
-      RowEncoder out = new RowEncoder(160).u8(source == 0 ? FORMAT : FORMAT_WITH_SOURCE).u8(OWNED);
+      byte[] key = owner.toBytes();
+      RowEncoder out =
+          new RowEncoder(OWNER_OFFSET_MAX + key.length)
+              .u8(source == 0 ? FORMAT : FORMAT_WITH_SOURCE)
+              .u8(OWNED);
       if (source != 0) {
         out.varint(Integer.toUnsignedLong(source));
       }
-      return out.bytes(owner.toBytes()).toArray();
+      return out.bytes(key).toArray();
     }
     if (tombstone == null) {
       throw new IllegalStateException("the lease row has neither an owner nor a tombstone");

@@ -2,12 +2,12 @@ package bindery.store.row;
 
 import bindery.base.Plural;
 import bindery.model.Bytes;
-import bindery.model.Duid;
-import bindery.model.RemoteId;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 
 /**
  * Reads the values that {@link RowEncoder} wrote from a byte array, with bounds checks. Every error
@@ -131,14 +131,17 @@ public final class RowDecoder {
     return bytes(count(max));
   }
 
-  /** Adds the ids that {@link RowEncoder#ids} wrote to the collections. */
-  void ids(Collection<Duid> relayIds, Collection<RemoteId> remoteIds) {
-    for (int count = count(IDS_MAX); count > 0; count--) {
-      relayIds.add(new Duid(lengthPrefixed(Duid.SIZE_MAX)));
+  /** Reads one of the two lists that {@link RowEncoder#ids} wrote. */
+  <T> List<T> ids(int sizeMax, Function<Bytes, T> toId) {
+    int count = count(IDS_MAX);
+    if (count == 1) {
+      return List.of(toId.apply(lengthPrefixed(sizeMax)));
     }
-    for (int count = count(IDS_MAX); count > 0; count--) {
-      remoteIds.add(new RemoteId(lengthPrefixed(RemoteId.SIZE_MAX)));
+    List<T> ids = new ArrayList<>();
+    for (; count > 0; count--) {
+      ids.add(toId.apply(lengthPrefixed(sizeMax)));
     }
+    return ids;
   }
 
   void skipLengthPrefixed() {

@@ -48,8 +48,8 @@ public record BindingDetails(
         key,
         binding.hardwareAddress(),
         binding.relayData(),
-        List.copyOf(binding.relayIds()),
-        List.copyOf(binding.remoteIds()),
+        binding.relayIds(),
+        binding.remoteIds(),
         leases);
   }
 }

@@ -35,6 +35,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -205,8 +206,8 @@ public class ApplyModelTest {
                 actual.lastChange(),
                 actual.relayData(),
                 actual.options(),
-                actual.relayIds(),
-                actual.remoteIds()))
+                Set.copyOf(actual.relayIds()),
+                Set.copyOf(actual.remoteIds())))
         .as("the attributes of %s", key)
         .isEqualTo(attributes);
     Map<LeaseKey, ModelLease> leases = model.leasesOf(key);

@@ -138,7 +138,7 @@ final class LevelComparisonTest {
       }
       Duid relay =
           live.isPresent() && !mayMove
-              ? live.get().relayIds().first()
+              ? live.get().relayIds().get(0)
               : relay(random.nextInt(RELAYS));
       // A late exchange can be older than the client's last one, but newer than that of its line.
       boolean mayBeLate = isFed.test(Difference.PUT_MOVES_ONE_LEASE) || live.isPresent();

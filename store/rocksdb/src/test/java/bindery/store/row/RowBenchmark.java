@@ -33,8 +33,7 @@ public class RowBenchmark {
 
   /** Encodes the sample row. */
   public RowBenchmark() {
-    binding.relayIds().add(StoreSamples.RELAY);
-    binding.remoteIds().add(StoreSamples.REMOTE);
+    binding.setIds(List.of(StoreSamples.RELAY), List.of(StoreSamples.REMOTE));
     row = StoreSamples.row(binding);
   }
 

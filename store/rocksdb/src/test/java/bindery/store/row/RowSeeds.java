@@ -22,8 +22,8 @@ public final class RowSeeds {
     binding.setLastChange(1_001);
     binding.setRelayData(Bytes.parseHex("20010db8000000000000000000000001"));
     binding.setOptions(Bytes.parseHex("0027000200aa"));
-    binding.relayIds().add(Duid.parse("0003000102005e1000aa"));
-    binding.remoteIds().add(RemoteId.parse("32473:01"));
+    binding.setIds(
+        List.of(Duid.parse("0003000102005e1000aa")), List.of(RemoteId.parse("32473:01")));
     binding.put(lease(LeaseKey.Kind.ADDRESS, "2001:db8::1/128", 5_000));
     binding.put(lease(LeaseKey.Kind.PREFIX, "3fff::/48", Long.MAX_VALUE));
     byte[] row = BindingCodec.encode(binding, Schema.ROW_FORMAT_NEWEST);

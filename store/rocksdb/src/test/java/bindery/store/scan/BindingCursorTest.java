@@ -109,10 +109,10 @@ class BindingCursorTest {
         }
       }
       if (random.nextInt(3) > 0) {
-        binding.relayIds().add(RELAYS[random.nextInt(RELAYS.length)]);
+        binding.setIds(List.of(RELAYS[random.nextInt(RELAYS.length)]), binding.remoteIds());
       }
       if (random.nextInt(3) > 0) {
-        binding.remoteIds().add(REMOTES[random.nextInt(REMOTES.length)]);
+        binding.setIds(binding.relayIds(), List.of(REMOTES[random.nextInt(REMOTES.length)]));
       }
     }
     fixture.write(batch -> model.bindings.values().forEach(b -> StoreSamples.put(batch, b)));
@@ -258,7 +258,7 @@ class BindingCursorTest {
               BindingRecord binding = StoreSamples.binding(1, StoreSamples.client(i));
               int every = i < 2_000 ? 100 : i < 4_000 ? 1 : 10;
               if (i % every == 0) {
-                binding.remoteIds().add(StoreSamples.REMOTE);
+                binding.setIds(binding.relayIds(), List.of(StoreSamples.REMOTE));
                 expected.add(binding.key());
               }
               StoreSamples.put(batch, binding);
@@ -321,8 +321,7 @@ class BindingCursorTest {
               StoreSamples.CLIENT,
               StoreSamples.lease(StoreSamples.address("2001:db8::1"), NOW, NOW + 9));
       other.setSpace(1);
-      other.relayIds().add(StoreSamples.RELAY);
-      other.remoteIds().add(StoreSamples.REMOTE);
+      other.setIds(List.of(StoreSamples.RELAY), List.of(StoreSamples.REMOTE));
       fixture.write(batch -> StoreSamples.put(batch, other));
       try (StoreView view = fixture.view()) {
         List<Integer> any = List.of();
@@ -342,7 +341,7 @@ class BindingCursorTest {
     try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
       BindingRecord large = StoreSamples.binding(1, StoreSamples.CLIENT);
       large.setRelayData(Bytes.wrap(new byte[60_000]));
-      large.relayIds().add(StoreSamples.RELAY);
+      large.setIds(List.of(StoreSamples.RELAY), large.remoteIds());
       fixture.write(batch -> StoreSamples.put(batch, large));
       try (StoreView view = fixture.view();
           BindingCursor cursor =

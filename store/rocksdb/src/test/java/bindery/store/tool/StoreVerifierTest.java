@@ -46,8 +46,7 @@ class StoreVerifierTest {
     BindingRecord binding = new BindingRecord(KEY);
     binding.put(StoreSamples.lease(ADDRESS, 100, 200));
     binding.put(StoreSamples.lease(PREFIX, Long.MAX_VALUE, Long.MAX_VALUE));
-    binding.relayIds().add(StoreSamples.RELAY);
-    binding.remoteIds().add(StoreSamples.REMOTE);
+    binding.setIds(List.of(StoreSamples.RELAY), List.of(StoreSamples.REMOTE));
     binding.setScheduledExpiry(150);
     return binding;
   }

@@ -20,12 +20,12 @@ import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import bindery.v1.RejectReason;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -160,7 +160,7 @@ public final class ExchangeApplier {
         long cltt = resolver.cltAfter(binding, rules);
         if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
           if (!mover.move(binding, cltt, attributes, sizeCheck)) {
-            return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+            return staleResult();
           }
         } else {
           attributes.update(binding, cltt);
@@ -169,6 +169,10 @@ public final class ExchangeApplier {
         return null;
       }
     }
+    return staleResult();
+  }
+
+  private static ItemResult.Builder staleResult() {
     return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
   }
 
@@ -183,14 +187,15 @@ public final class ExchangeApplier {
       LinkHint hint,
       ConflictResolver resolver,
       ExchangeSizeCheck sizeCheck) {
-    ItemResult.Builder stale = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
+    ItemResult.Builder stale = null;
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
-    Set<LeaseKey> granted = new HashSet<>();
+
     LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies()) {
+        stale = stale == null ? staleResult() : stale;
         stale.addStaleLeases(i);
         if (rules.followsServerOrder()) {
           stale.setNewerCltt(
@@ -206,10 +211,8 @@ public final class ExchangeApplier {
         continue;
       }
       switch (decision.update().operation()) {
-        case PUT -> {
-          clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
-          granted.add(decision.update().key());
-        }
+        case PUT ->
+            clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
         case END -> {
           long supersededUntil =
               new SiblingLeaseFinder(overlay, exchange, resolver, sizeCheck)
@@ -226,11 +229,7 @@ public final class ExchangeApplier {
                 "bug: a lease update with an unrecognized operation was accepted");
       }
     }
-    for (LeaseDecision decision : decisions) {
-      if (decision.applies()) {
-        endReplaced(exchange, decision, granted, origin, periods);
-      }
-    }
+    endReplaced(exchange, decisions, origin, periods);
     for (BindingRecord binding : clientBindings) {
       if (resolver.attributesBeat(binding.cltt())) {
         long cltt = resolver.cltAfter(binding, rules);
@@ -259,7 +258,7 @@ public final class ExchangeApplier {
       new BindingChooser(overlay).restorePrimary(binding, now);
     }
     overlay.history().finishChange();
-    return stale.getStaleLeasesCount() == 0 ? null : stale;
+    return stale;
   }
 
   // A later exchange in this entry must see what one in a later entry would: no binding.
@@ -357,6 +356,28 @@ public final class ExchangeApplier {
         || (exchange.relaysUnknown() && exchange.cltt() > before.cltt());
   }
 
+  /** Ends the prefixes of other lengths that the accepted puts replace. */
+  private void endReplaced(
+      DecodedExchange exchange,
+      List<LeaseDecision> decisions,
+      ItemOrigin origin,
+      LeasePeriodTracker periods) {
+    Set<LeaseKey> granted = null; // few exchanges need it
+    for (LeaseDecision decision : decisions) {
+      if (decision.applies() && !decision.otherLengths().isEmpty()) {
+        granted = granted == null ? grantedLeases(decisions) : granted;
+        endReplaced(exchange, decision, granted, origin, periods);
+      }
+    }
+  }
+
+  private static Set<LeaseKey> grantedLeases(List<LeaseDecision> decisions) {
+    return decisions.stream()
+        .filter(decision -> decision.applies() && decision.candidate().isPut())
+        .map(decision -> decision.update().key())
+        .collect(Collectors.toSet());
+  }
+
   private void endReplaced(
       DecodedExchange exchange,
       LeaseDecision put,
@@ -443,8 +464,11 @@ public final class ExchangeApplier {
   }
 
   private static List<HoldingSource> withHolder(List<HoldingSource> holders, ItemOrigin origin) {
-    List<HoldingSource> result = new ArrayList<>(holders.size() + 1);
     HoldingSource self = new HoldingSource(origin.source(), origin.generation());
+    if (holders.size() == 1 && holders.get(0).source() == self.source()) {
+      return List.of(self);
+    }
+    List<HoldingSource> result = new ArrayList<>(holders.size() + 1);
     boolean placed = false;
     for (HoldingSource holder : holders) {
       if (!placed && holder.source() >= self.source()) {

@@ -34,7 +34,7 @@ import bindery.store.row.SourceClocks;
 import bindery.store.row.StoredLease;
 import bindery.store.row.Tombstone;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -43,7 +43,6 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -87,14 +86,13 @@ public final class Overlay {
   private final class Entry {
     final BindingRecord record;
     final boolean existed;
-    final Set<Duid> relaysBefore;
-    final Set<RemoteId> remotesBefore;
+    final List<Duid> relaysBefore;
+    final List<RemoteId> remotesBefore;
     final long scheduledExpiryBefore;
     final long clttBefore;
     final Bytes hardwareBefore;
     @Nullable List<StoredLease> leasesBefore; // null while there is no change listener
-    Set<Duid> relaysNow; // set when it is written
-    Set<RemoteId> remotesNow;
+
     boolean isChanged;
     long earliestSchedule;
     long bytes;
@@ -102,14 +100,12 @@ public final class Overlay {
     Entry(BindingRecord record, boolean existed, boolean hasListeners) {
       this.record = record;
       this.existed = existed;
-      relaysBefore = Set.copyOf(record.relayIds());
-      remotesBefore = Set.copyOf(record.remoteIds());
+      relaysBefore = record.relayIds();
+      remotesBefore = record.remoteIds();
       scheduledExpiryBefore = record.scheduledExpiry();
       clttBefore = record.cltt();
       hardwareBefore = record.hardwareAddress();
       leasesBefore = hasListeners ? leasesForListeners(record) : null;
-      relaysNow = relaysBefore;
-      remotesNow = remotesBefore;
     }
   }
 
@@ -154,8 +150,9 @@ public final class Overlay {
   }
 
   private List<StoredLease> leasesForListeners(BindingRecord binding) {
-    return BindingState.toStoredLeases(
-        binding.leases().values().stream().map(clocks()::toClusterTime).toList());
+    List<LeaseRecord> leases = new ArrayList<>(binding.leases().values());
+    leases.replaceAll(clocks()::toClusterTime);
+    return BindingState.toStoredLeases(leases);
   }
 
   public SweepHolds holds() {
@@ -164,6 +161,9 @@ public final class Overlay {
 
   /** Returns the prefixes that began a new period since the last call, while a sweep is on hold. */
   public List<LeaseKey> takeGrantsDuringHold() {
+    if (grantsDuringHold.isEmpty()) {
+      return List.of();
+    }
     List<LeaseKey> taken = List.copyOf(grantsDuringHold);
     grantsDuringHold.clear();
     return taken;
@@ -333,9 +333,12 @@ public final class Overlay {
   }
 
   private LeaseOwnerRow readLease(LeaseKey key) {
-    return leasesRead.computeIfAbsent(
-        key,
-        lease -> decodeOwner(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease))));
+    LeaseOwnerRow row = leasesRead.get(key);
+    if (row == null) {
+      row = decodeOwner(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key)));
+      leasesRead.put(key, row);
+    }
+    return row;
   }
 
   /**
@@ -443,17 +446,16 @@ public final class Overlay {
       writeLease(batch, lease.getKey(), lease.getValue(), rules.namesFormerBindings());
     }
     int format = Schema.rowFormat(rules.level());
-    List<Entry> changed =
-        bindings.values().stream()
-            .filter(entry -> entry.isChanged)
-            .sorted(Comparator.comparing(entry -> entry.record.key()))
-            .toList();
-    for (Entry entry : changed) {
+    List<Entry> changed = new ArrayList<>(bindings.values());
+    changed.removeIf(entry -> !entry.isChanged);
+    List<Entry> inKeyOrder = new ArrayList<>(changed);
+    inKeyOrder.sort((one, other) -> one.record.key().compareTo(other.record.key()));
+    for (Entry entry : inKeyOrder) {
       writeBinding(batch, entry, format, carried);
     }
     if (rules.provesHistory()) {
       SourceLinks links = SourceLinks.attachedTo(reader);
-      changed.forEach(entry -> links.track(entry.record, batch));
+      inKeyOrder.forEach(entry -> links.track(entry.record, batch));
     }
     if (rules.countsLeases()) {
       counts.writeTo(batch);
@@ -462,7 +464,7 @@ public final class Overlay {
     outliers.writeTo(batch);
     history.writeTo(batch);
     // Listeners get the changes in the order of the updates.
-    bindings.values().stream().filter(entry -> entry.isChanged).forEach(this::collectChange);
+    changed.forEach(this::collectChange);
   }
 
   private void collectChange(Entry entry) {
@@ -486,8 +488,8 @@ public final class Overlay {
             record.key(),
             new BindingState(entry.relaysBefore, entry.remotesBefore, entry.hardwareBefore, before),
             new BindingState(
-                entry.relaysNow,
-                entry.remotesNow,
+                record.relayIds(),
+                record.remoteIds(),
                 record.hardwareAddress(),
                 leasesForListeners(record)),
             cltt,
@@ -522,8 +524,7 @@ public final class Overlay {
     BindingRecord record = entry.record;
     BindingKey key = record.key();
     if (record.leases().isEmpty()) {
-      entry.relaysNow = Set.copyOf(record.relayIds());
-      entry.remotesNow = Set.copyOf(record.remoteIds());
+
       deleteBinding(batch, entry);
       return;
     }
@@ -539,41 +540,28 @@ public final class Overlay {
       batch.put(
           ColumnFamily.RELAY, Keys.relay(record.space(), relay, key), encoded, clientDataSize);
     }
-    entry.relaysNow =
-        deleteRemovedIds(
-            entry.relaysBefore,
-            record.relayIds(),
-            relay -> batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key)));
-    for (RemoteId remote : record.remoteIds()) {
-      if (!entry.remotesBefore.contains(remote)) {
-        batch.put(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key));
-      }
+    for (Duid relay : difference(entry.relaysBefore, record.relayIds())) {
+      batch.delete(ColumnFamily.RELAY, Keys.relay(record.space(), relay, key));
     }
-    entry.remotesNow =
-        deleteRemovedIds(
-            entry.remotesBefore,
-            record.remoteIds(),
-            remote -> batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key)));
+    for (RemoteId remote : difference(record.remoteIds(), entry.remotesBefore)) {
+      batch.put(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key));
+    }
+    for (RemoteId remote : difference(entry.remotesBefore, record.remoteIds())) {
+      batch.delete(ColumnFamily.REMOTE, Keys.remote(record.space(), remote, key));
+    }
     if (!entry.existed) {
       batch.put(ColumnFamily.CLIENT, Keys.client(record.space(), key));
     }
   }
 
-  /**
-   * Deletes the index rows of ids that the binding no longer has.
-   *
-   * @return the current ids; the previous set object if they are unchanged, so that comparing the
-   *     two is cheap
-   */
-  private static <T> Set<T> deleteRemovedIds(Set<T> before, Set<T> after, Consumer<T> delete) {
-    boolean isSame = before.size() == after.size();
-    for (T id : before) {
-      if (!after.contains(id)) {
-        delete.accept(id);
-        isSame = false;
-      }
+  /** Returns the ids that are not among the others. Both lists are ascending. */
+  private static <T extends Comparable<T>> List<T> difference(List<T> ids, List<T> others) {
+    if (ids.isEmpty() || others.isEmpty()) {
+      return ids;
     }
-    return isSame ? before : Set.copyOf(after);
+    return ids.equals(others)
+        ? List.of()
+        : ids.stream().filter(id -> Collections.binarySearch(others, id) < 0).toList();
   }
 
   /** Schedules a binding with an expiring lease, unless it is already scheduled early enough. */
