@@ -1,6 +1,7 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ServerList.Effect;
+import bindery.base.NetworkErrors;
 import bindery.v1.AdminGrpc;
 import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;
@@ -179,7 +180,8 @@ public final class AdminClient implements StatusReader {
             }
             // Do not fail over: another server cannot continue this transfer.
             throw Status.ABORTED
-                .withDescription("the snapshot download was interrupted: " + e.getMessage())
+                .withDescription(
+                    "the snapshot download was interrupted: " + NetworkErrors.describe(e))
                 .withCause(e)
                 .asRuntimeException();
           }

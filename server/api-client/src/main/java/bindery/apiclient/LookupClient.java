@@ -1,7 +1,7 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ServerList.Effect;
-import bindery.model.FutureFailure;
+import bindery.base.NetworkErrors;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
@@ -92,10 +92,8 @@ public final class LookupClient {
               throw e;
             }
             // Do not fail over: another node cannot continue this snapshot.
-            String reason =
-                e.getCause() == null ? e.getStatus().getDescription() : FutureFailure.rootText(e);
             throw Status.ABORTED
-                .withDescription("the export is incomplete" + (reason == null ? "" : ": " + reason))
+                .withDescription("the export is incomplete: " + NetworkErrors.describe(e))
                 .asRuntimeException();
           }
         });

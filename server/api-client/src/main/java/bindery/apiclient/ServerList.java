@@ -2,6 +2,7 @@ package bindery.apiclient;
 
 import bindery.apiclient.ApiException.Kind;
 import bindery.base.DevPorts;
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;
@@ -62,20 +63,28 @@ public final class ServerList implements AutoCloseable {
   // gRPC's error for a server that closes before sending anything.
   private static final String CLOSED_IMMEDIATELY = "Network closed for unknown reason";
 
+  // gRPC's error for a server that closes during the TLS handshake.
+  private static final String CLOSED_IN_HANDSHAKE = "Connection closed while performing TLS";
+
   private final List<HostPort> addresses;
   private final @Nullable ApiSecurity security;
   private final boolean isLocalNode;
   private final Diagnoser diagnoser;
 
-  @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
+  @GuardedBy("this")
+  private final @Nullable ManagedChannel[] channels;
 
-  @GuardedBy("this") private @Nullable EventLoopGroup loops;
+  @GuardedBy("this")
+  private @Nullable EventLoopGroup loops;
 
-  @GuardedBy("this") private final @Nullable ClientTls tls;
+  @GuardedBy("this")
+  private final @Nullable ClientTls tls;
 
-  @GuardedBy("this") private int current;
+  @GuardedBy("this")
+  private int current;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   public ServerList(List<HostPort> addresses) {
     this(addresses, null);
@@ -219,7 +228,8 @@ public final class ServerList implements AutoCloseable {
   }
 
   // Running calls continue on the old connections.
-  @GuardedBy("this") private void reconnect() {
+  @GuardedBy("this")
+  private void reconnect() {
     Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 
@@ -424,21 +434,34 @@ public final class ServerList implements AutoCloseable {
           + DevPorts.apiBeside(server.address().port())
           + ")";
     }
-    if (cause instanceof IOException && cause.getMessage() != null) {
-      return cause.getMessage();
-    }
     String text = status.getDescription();
+    if (text != null && text.startsWith(CLOSED_IN_HANDSHAKE)) {
+      return "the server closed the connection during the TLS handshake (if the node does not use"
+          + " TLS, omit --ca, --cert and --key)";
+    }
+    if (cause instanceof IOException) {
+      return NetworkErrors.describe(cause);
+    }
     if (status.getCode() == Status.Code.UNIMPLEMENTED && text != null) {
       return text
           + " (this is the Raft port, or the node runs a different version; the API is at "
           + DevPorts.apiBeside(server.address().port())
           + ")";
     }
-    if (security == null && CLOSED_IMMEDIATELY.equals(text)) {
-      return "the server closed the connection immediately (if the node uses TLS, specify --ca,"
-          + " --cert and --key)";
+    if (CLOSED_IMMEDIATELY.equals(text)) {
+      return security != null
+          ? "the server closed the connection"
+          : "the server closed the connection immediately (if the node uses TLS, specify --ca,"
+              + " --cert and --key)";
     }
-    return text == null ? status.getCode().toString() : text;
+    if (text == null) {
+      return status.getCode().toString();
+    }
+    // A refusal can quote the user's input, and INTERNAL names the exception for a bug report.
+    return switch (kind(status.getCode())) {
+      case UNREACHABLE, UNKNOWN_OUTCOME -> NetworkErrors.simplify(text);
+      case REFUSED, NOT_FOUND, FENCED, RESTORED, OTHER -> text;
+    };
   }
 
   private static @Nullable Throwable rootCause(Status status) {

@@ -1,5 +1,6 @@
 package bindery.client;
 
+import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -19,7 +20,7 @@ public interface SocketLayer {
 
         @Override
         public String explain(IOException failure) {
-          return String.valueOf(failure.getMessage());
+          return NetworkErrors.describe(failure);
         }
       };
 

@@ -1,5 +1,6 @@
 package bindery.argument;
 
+import bindery.base.NetworkErrors;
 import bindery.client.LeasequeryClient;
 import bindery.client.SocketLayer;
 import bindery.model.FutureFailure;
@@ -86,6 +87,6 @@ public final class TlsLayer implements SocketLayer {
   @Override
   public String explain(IOException failure) {
     return HandshakeDiagnoser.explainAtClient(failure, tls)
-        .orElse(String.valueOf(failure.getMessage()));
+        .orElseGet(() -> NetworkErrors.describe(failure));
   }
 }

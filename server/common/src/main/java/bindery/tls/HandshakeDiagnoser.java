@@ -1,5 +1,6 @@
 package bindery.tls;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import java.security.cert.CertificateException;
 import java.util.Locale;
@@ -32,7 +33,7 @@ public final class HandshakeDiagnoser {
             + alert.get()
             + "; check that the client trusts this node's CA and connects to a host name that is in"
             + " the certificate"
-        : text;
+        : NetworkErrors.describe(FutureFailure.root(failure));
   }
 
   /** Explains a failure at a client that has a certificate; empty if it is unrelated to TLS. */
@@ -67,14 +68,14 @@ public final class HandshakeDiagnoser {
                         CertificatePrincipal.describe(own.certificate()),
                         own.certificate().getIssuerX500Principal().getName(),
                         own.expiry()))
-            .orElse("TLS failed: " + text));
+            .orElse("TLS failed: " + NetworkErrors.describe(FutureFailure.root(tls))));
   }
 
   // Finds this program's own reason for rejecting the peer's certificate.
   private static Optional<String> certificateError(Throwable failure) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof CertificateException found && found.getMessage() != null) {
-        return Optional.of(found.getMessage());
+        return Optional.of(NetworkErrors.simplify(found.getMessage()));
       }
     }
     return Optional.empty();

@@ -1,6 +1,7 @@
 package bindery.node.config;
 
 import bindery.base.DaemonThreads;
+import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
 import bindery.model.Member;
 import java.net.InetAddress;
@@ -78,7 +79,7 @@ public final class MemberDnsCheck {
       return Lookup.failed(
           member, "the DNS lookup timed out after " + LOOKUP_TIMEOUT.toSeconds() + " s");
     } catch (ExecutionException e) {
-      return Lookup.failed(member, "the DNS lookup failed: " + e.getCause());
+      return Lookup.failed(member, "the DNS lookup failed: " + NetworkErrors.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Lookup.failed(member, "");

@@ -2,6 +2,7 @@ package bindery.raft.checkpoint;
 
 import bindery.base.DaemonThreads;
 import bindery.base.DurableFiles;
+import bindery.base.NetworkErrors;
 import bindery.model.Backoff;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.OpenCheckpoint;
@@ -283,7 +284,8 @@ public final class CheckpointFetcher implements AutoCloseable {
             new IOException("the checkpoint from " + source + " is unusable: " + e.getMessage());
       } catch (StatusRuntimeException | IOException e) {
         failure =
-            new IOException("cannot fetch a checkpoint from " + source + ": " + e.getMessage(), e);
+            new IOException(
+                "cannot fetch a checkpoint from " + source + ": " + NetworkErrors.describe(e), e);
       }
     }
     throw failure;

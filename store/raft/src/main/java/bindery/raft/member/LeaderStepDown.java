@@ -1,5 +1,6 @@
 package bindery.raft.member;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.ratis.RatisServer;
@@ -76,7 +77,7 @@ public final class LeaderStepDown {
                         "event=leader-stays the leadership transfer failed, so this node"
                             + " remains the leader: {}; reason for the attempt: {}; check the"
                             + " other members",
-                        FutureFailure.cause(failure).getMessage(),
+                        NetworkErrors.describe(failure),
                         reason);
                   }
                 });

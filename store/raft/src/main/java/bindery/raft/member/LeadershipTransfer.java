@@ -1,5 +1,6 @@
 package bindery.raft.member;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.model.Member;
 import bindery.raft.model.MemberChangeRefusedException;
@@ -37,7 +38,8 @@ public final class LeadershipTransfer {
   private final String node;
   private final Duration takeoverTimeout;
 
-  @GuardedBy("this") private CompletableFuture<String> current = CompletableFuture.completedFuture("");
+  @GuardedBy("this")
+  private CompletableFuture<String> current = CompletableFuture.completedFuture("");
 
   private interface SuccessorChoice {
     String choose(Map<String, PeerHeartbeats.Reply> replies, long committed)
@@ -118,7 +120,7 @@ public final class LeadershipTransfer {
               + " {}; writes pause until the other members elect a leader, and no action is"
               + " needed",
           node,
-          FutureFailure.cause(e).toString());
+          NetworkErrors.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -1,6 +1,7 @@
 package bindery.raft.member;
 
 import bindery.base.DaemonThreads;
+import bindery.base.NetworkErrors;
 import bindery.base.Quorum;
 import bindery.model.Member;
 import bindery.peer.v1.Newcomer;
@@ -126,10 +127,10 @@ public final class MemberChangeExecutor implements AutoCloseable {
           "event=members_unchanged a membership change or leadership transfer failed or"
               + " timed out: {}; check the result with bindery member list, then fix the cause"
               + " and retry",
-          e.toString());
-      Throwable cause = e instanceof ExecutionException ? e.getCause() : e;
+          NetworkErrors.describe(e));
       return reply(
-          Outcome.UNKNOWN, "the membership change or leadership transfer failed: " + cause);
+          Outcome.UNKNOWN,
+          "the membership change or leadership transfer failed: " + NetworkErrors.describe(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return reply(Outcome.UNKNOWN, node + " is stopping");

@@ -1,5 +1,6 @@
 package bindery.raft.member;
 
+import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureReply.Outcome;
@@ -105,7 +106,7 @@ public final class MemberChangeRouter {
     return failure == null
         ? reply
         : MemberChangeExecutor.reply(
-            Outcome.UNKNOWN, "no reply from the leader: " + failure.getMessage());
+            Outcome.UNKNOWN, "no reply from the leader: " + NetworkErrors.describe(failure));
   }
 
   private static CompletableFuture<Void> toResult(ReconfigureReply reply) {

@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
@@ -79,7 +80,9 @@ public final class JoinInvitation {
           String.format(
               "%s does not respond at %s (expected a running node with an empty data directory and"
                   + " join: true): %s",
-              joiningMember.getName(), joiningMember.getAddress(), FutureFailure.rootText(e)));
+              joiningMember.getName(),
+              joiningMember.getAddress(),
+              NetworkErrors.describe(FutureFailure.root(e))));
     }
   }
 }

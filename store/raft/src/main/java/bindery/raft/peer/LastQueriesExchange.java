@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.peer.v1.LastQueriesReply;
 import bindery.peer.v1.LastQueriesRequest;
@@ -61,9 +62,7 @@ public final class LastQueriesExchange {
         switch (Status.fromThrowable(failure).getCode()) {
           case UNIMPLEMENTED -> "it runs an older version of Bindery";
           case DEADLINE_EXCEEDED -> "no reply within " + TIMEOUT.toSeconds() + " s";
-          // Netty's native transport puts the name of the system call first.
-          default ->
-              FutureFailure.rootText(failure).replaceFirst("^\\w+\\(\\.\\.\\) failed.*?: ", "");
+          default -> NetworkErrors.describe(FutureFailure.root(failure));
         },
         failure);
   }

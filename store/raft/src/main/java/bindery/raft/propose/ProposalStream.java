@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.NetworkErrors;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.peer.v1.ProposeRequest;
@@ -117,7 +118,7 @@ final class ProposalStream implements ClientResponseObserver<ProposeRequest, Pro
 
   @Override
   public void onError(Throwable error) {
-    close("the proposal stream to leader " + leader + " failed: " + error.getMessage());
+    close("the proposal stream to leader " + leader + " failed: " + NetworkErrors.describe(error));
   }
 
   @Override

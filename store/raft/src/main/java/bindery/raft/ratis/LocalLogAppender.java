@@ -1,5 +1,6 @@
 package bindery.raft.ratis;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
@@ -95,7 +96,7 @@ public final class LocalLogAppender {
     return ProposeReply.newBuilder()
         .setCall(call)
         .setOutcome(outcome(message, cause))
-        .setMessage(String.valueOf(cause))
+        .setMessage(NetworkErrors.describe(cause))
         .build();
   }
 

@@ -1,5 +1,6 @@
 package bindery.raft.ratis;
 
+import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -91,7 +92,7 @@ public final class RatisTransferClient {
                           "event=leader_steps_down a leadership transfer failed"
                               + " immediately; this node steps down to force an election{};"
                               + " writes resume within seconds, and no action is needed",
-                          failure == null ? "" : ": " + failure));
+                          failure == null ? "" : ": " + NetworkErrors.describe(failure)));
     }
   }
 

@@ -1,10 +1,10 @@
 package bindery.raft.task;
 
+import bindery.base.NetworkErrors;
 import bindery.log.v1.Command;
 import bindery.log.v1.Job;
 import bindery.log.v1.Result;
 import bindery.log.v1.Step;
-import bindery.log.v1.StepResult;
 import bindery.log.v1.Sweep;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
@@ -185,17 +185,33 @@ public final class JobDriver {
           "event=step-failed job={}: a step of {} failed and will be retried: {}",
           step.getJob(),
           describe(step.getJob()),
-          String.valueOf(failure));
+          failure == null ? "no result" : NetworkErrors.describe(failure));
       isBusy.set(false);
       return;
     }
-    StepResult stepResult = result.getStep();
-    if (stepResult.getDone() && step.getJob() != PURGE) {
-      LOG.info(
-          "event=job-step-last job={}: the background job has finished, or is a sweep that"
-              + " waits for bindery source accept-sweep because it would remove too many leases",
-          step.getJob());
+    try {
+      if (result.getStep().getDone() && step.getJob() != PURGE) {
+        logLastStep(step.getJob());
+      }
+    } finally {
+      proposeNext(); // also releases isBusy
     }
-    proposeNext();
+  }
+
+  // A step's result does not tell a finished job from a held sweep, but only the latter is stored.
+  private void logLastStep(long jobId) {
+    Optional<Job> hold;
+    try (StoreView view = store.view()) {
+      hold = view.jobs().stream().filter(job -> job.getId() == jobId && isHold(job)).findFirst();
+    }
+    LOG.info(
+        "event=job-step-last job={}: {}",
+        jobId,
+        hold.map(job -> job.getSweep().getSource())
+            .map(
+                source ->
+                    "the sweep of source %s is on hold, because it would remove too many leases; to remove them, run bindery source accept-sweep %s"
+                        .formatted(source, source))
+            .orElseGet(() -> describe(jobId) + " has finished"));
   }
 }

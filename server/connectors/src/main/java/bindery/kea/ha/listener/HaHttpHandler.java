@@ -1,5 +1,6 @@
 package bindery.kea.ha.listener;
 
+import bindery.base.NetworkErrors;
 import bindery.http.PageResponse;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.syntax.JsonText;
@@ -214,7 +215,7 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
                 + " if this is Kea, its lease updates do not arrive: check the certificates on"
                 + " both sides{}",
             context.channel().remoteAddress(),
-            String.valueOf((nested == null ? cause : nested).getMessage()),
+            NetworkErrors.describe(cause),
             refusalLogLimit.countedOnly());
       }
     } else {

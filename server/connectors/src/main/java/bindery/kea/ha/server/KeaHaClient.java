@@ -1,6 +1,7 @@
 package bindery.kea.ha.server;
 
 import bindery.base.DaemonThreads;
+import bindery.base.NetworkErrors;
 import bindery.base.PortProbe;
 import bindery.kea.config.KeaConfigParser;
 import bindery.kea.config.KeaEndpoint;
@@ -71,9 +72,11 @@ public final class KeaHaClient implements KeaEndpoint, KeaServer {
       Executors.newCachedThreadPool(new DaemonThreads("kea-ask"));
 
   // Rebuilt when the TLS context changes.
-  @GuardedBy("this") private @Nullable HttpClient client;
+  @GuardedBy("this")
+  private @Nullable HttpClient client;
 
-  @GuardedBy("this") private @Nullable SSLContext context;
+  @GuardedBy("this")
+  private @Nullable SSLContext context;
 
   // True until a page shows otherwise.
   private volatile boolean arePagesAscending = true;
@@ -336,7 +339,7 @@ public final class KeaHaClient implements KeaEndpoint, KeaServer {
       if (e.getCause() instanceof IOException failure) {
         throw failure;
       }
-      throw new IOException(uri + ": " + command + ": " + e.getCause(), e);
+      throw new IOException(uri + ": " + command + ": " + NetworkErrors.describe(e), e);
     } finally {
       response.cancel(true); // closes the connection if the call is still running
     }
@@ -348,7 +351,7 @@ public final class KeaHaClient implements KeaEndpoint, KeaServer {
     try {
       response = httpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
     } catch (IOException e) {
-      String text = uri + ": " + (e.getMessage() == null ? "cannot connect" : e.getMessage());
+      String text = uri + ": " + NetworkErrors.describe(e);
       if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
         ConnectException unreachable = new ConnectException(text);
         unreachable.initCause(e);
