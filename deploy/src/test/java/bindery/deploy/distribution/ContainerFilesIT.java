@@ -119,6 +119,7 @@ final class ContainerFilesIT {
     List<String> output = new ArrayList<>(Files.readAllLines(log));
     assertThat(exitCode).as(output.toString()).isZero();
     assertThat(output.remove("OK")).isTrue();
+    assertThat(output.remove(0)).contains("checking only the flags and the environment");
     assertThat(output).allMatch(line -> line.startsWith("Warning: members: "));
   }
 

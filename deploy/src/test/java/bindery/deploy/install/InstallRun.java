@@ -53,6 +53,7 @@ final class InstallRun {
     String output = String.join("", run.runGuide(guide));
     // answered on both ports, 547 and 5473
     assertThat(output.split(PREFIX, -1)).as(output).hasSize(3);
+    run.checkNodeShells();
     run.checkKeaGuide(docs.resolve("kea.md"));
     run.feedTestBinding();
     run.checkSystemdService(DocCommands.read(docs.resolve("operate.md")));
@@ -103,6 +104,15 @@ final class InstallRun {
       outputs.addAll(printed);
     }
     return outputs;
+  }
+
+  // A login shell on a node can follow the runbooks, but cannot change the cluster.
+  private void checkNodeShells() {
+    for (SystemdContainer node : machines.nodes()) {
+      node.runChecked("bash --login -c 'bindery health'");
+      assertThat(node.run("bash --login -c 'bindery settings set --sweep-limit 20%'").exit())
+          .isEqualTo(5);
+    }
   }
 
   // Feeds the cluster from Kea, then undoes that as the guide says.

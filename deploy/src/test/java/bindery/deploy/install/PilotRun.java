@@ -122,6 +122,7 @@ final class PilotRun {
         "install.md",
         "./bindery_",
         "bindery cert ca",
+        "cat > /etc/profile.d/bindery.sh",
         "node --check",
         "cat > ~/edge-north/alice.env");
     for (DocCommands.Step step : DocCommands.read(docs.resolve("keep-pilot.md"))) {

@@ -3,12 +3,15 @@ package bindery.deploy.security;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.deploy.judge.MessageAssertions;
+import bindery.deploy.testbed.DocCommands;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.MutualTlsCluster;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.monitoring.BrowserCertificate;
 import bindery.deploy.testbed.monitoring.BrowserTab;
+import bindery.deploy.testbed.process.Terminal;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
@@ -205,11 +208,43 @@ final class MutualTlsIT {
 
   @Test
   @Order(3)
+  void nodeShell_withTheVariablesOfTheInstallGuide_runsTheRunbooksCommands() throws Exception {
+    Path tls = Files.createDirectory(directory.resolve("shell"));
+    Files.copy(cluster.caDirectory().resolve("ca.crt"), tls.resolve("ca.crt"));
+    for (String suffix : List.of(".crt", ".key")) {
+      Files.copy(
+          cluster.caDirectory().resolve("edge-7" + suffix), tls.resolve("n1-shell" + suffix));
+    }
+    Path profile = directory.resolve("profile.sh");
+    String step =
+        DocCommands.read(Path.of("../docs/install.md")).stream()
+            .map(DocCommands.Step::commands)
+            .filter(commands -> commands.startsWith("cat > /etc/profile.d/bindery.sh"))
+            .findFirst()
+            .orElseThrow()
+            .replace("/etc/profile.d/bindery.sh", profile.toString())
+            .replace("/etc/bindery/tls", tls.toString())
+            .replace("SERVER=$(hostname)", "SERVER=" + cluster.node(1).apiAddress())
+            .replace("$(hostname)", "n1");
+    String commands =
+        ". %s && bindery status && bindery health && bindery node --check --config %s"
+            .formatted(profile, cluster.node(1).writeConfig());
+
+    try (Terminal terminal = new Terminal(program, directory, step + commands + "; echo exit $?")) {
+      assertThat(terminal.awaitScreen())
+          .doesNotContain("unknown environment")
+          .endsWith("OK\nexit 0\n");
+    }
+  }
+
+  @Test
+  @Order(3)
   void client_withoutValidCertificate_getsExplanatoryError() throws Exception {
     PackagedProgram.CommandResult plaintext =
         program.run("status", "--server", cluster.node(1).apiAddress());
     assertThat(plaintext.exitCode()).isEqualTo(7);
     assertThat(plaintext.err()).contains("if the node uses TLS, specify --ca, --cert and --key");
+    MessageAssertions.assertNoJavaInternals(plaintext.err());
 
     Path foreignCa = directory.resolve("strange");
     program.runSuccessfully("cert", "ca", "--cluster", "edge", "--dir", foreignCa.toString());
@@ -229,6 +264,7 @@ final class MutualTlsIT {
     assertThat(foreignClient.exitCode()).isEqualTo(7);
     assertThat(foreignClient.err())
         .contains("CN=n1", "is signed by", "which is not a trusted CA in");
+    MessageAssertions.assertNoJavaInternals(foreignClient.err());
     cluster.node(1).awaitLog(log -> assertThat(log).contains("event=tls_refused port=api"));
   }
 

@@ -41,6 +41,7 @@ import bindery.cli.query.QueryCommand;
 import bindery.cli.query.QueryGroup;
 import bindery.command.CommandRunner;
 import bindery.command.EnvDefaultProvider;
+import bindery.command.HelpWord;
 import bindery.command.Invocation;
 import bindery.node.config.NodeSettings;
 import bindery.routes.command.RoutesCommand;
@@ -91,6 +92,7 @@ public final class Commands {
     commands.add("node", NodeCommand::create);
     commands.add("dev", () -> new CommandLine(new DevCommand(Main.class)));
     commands.add("bench", BenchCommand::create);
+    HelpWord.install(root);
     return root;
   }
 
@@ -174,6 +176,7 @@ public final class Commands {
       description = "A replicated store of DHCPv6 bindings that answers bulk leasequery.",
       footer = {
         "",
+        "bindery help COMMAND shows a command's options. Write them after the command.",
         "An omitted option is read from the environment variable shown next to it.",
         "Data goes to standard output; messages go to standard error.",
         "Exit codes: 0 ok, 1 error, 2 usage, 3 unhealthy, 4 nothing found, 5 refused by the"

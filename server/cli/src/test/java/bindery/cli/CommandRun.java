@@ -34,14 +34,45 @@ public record CommandRun(int exit, String out, String err) {
     InputStream in = new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8));
     return run(
         new Invocation(
-            Map.of(), in, OutputStream.nullOutputStream(), false, OptionalInt.empty(), true),
+            Map.of(),
+            in,
+            OutputStream.nullOutputStream(),
+            false,
+            OptionalInt.empty(),
+            Invocation.Interaction.FULL),
+        arguments);
+  }
+
+  /**
+   * Runs the command as on a terminal, with its standard output in a pipe. The operator cancels any
+   * wait.
+   */
+  public static CommandRun piped(String... arguments) {
+    return run(
+        new Invocation(
+            Map.of(),
+            InputStream.nullInputStream(),
+            OutputStream.nullOutputStream(),
+            true,
+            OptionalInt.empty(),
+            Invocation.Interaction.INPUT_ONLY),
         arguments);
   }
 
   private static CommandRun run(Invocation invocation, String... arguments) {
     CommandLine root = root(invocation, arguments);
     StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
+    StringWriter err =
+        new StringWriter() {
+          // Acts as an operator who cancels the command as soon as it offers that.
+          @Override
+          public void write(String text, int offset, int length) {
+            super.write(text, offset, length);
+            if (text.contains("Press Ctrl-C to cancel")) {
+              Thread.currentThread().interrupt();
+            }
+          }
+        };
     root.setOut(new PrintWriter(out));
     root.setErr(new PrintWriter(err));
     int exit = root.execute(arguments);

@@ -48,4 +48,56 @@ final class CommandsTest {
       assertThat(bare.exit()).isEqualTo(2);
     }
   }
+
+  @Test
+  void help_asAWord_printsTheSameAsTheOption() {
+    for (String command : List.of("", "status", "source", "source remove", "node")) {
+      CommandRun option = CommandRun.of((command + " --help").strip().split(" "));
+      assertThat(CommandRun.of(("help " + command).strip().split(" "))).isEqualTo(option);
+    }
+    assertThat(CommandRun.of("source", "help", "remove", "kea1", "--yes"))
+        .isEqualTo(CommandRun.of("source", "remove", "--help"));
+  }
+
+  @Test
+  void help_unknownCommand_isAUsageErrorWithASuggestion() {
+    CommandRun run = CommandRun.of("help", "staus");
+
+    assertThat(run.exit()).isEqualTo(2);
+    assertThat(run.err()).contains("'staus'", "bindery status");
+  }
+
+  @Test
+  void options_beforeTheirCommand_areShownInTheRightOrder() {
+    Map.of(
+            "--server n1 status", "bindery status --server n1",
+            "--server=n1 -o json source list", "bindery source list --server=n1 -o json",
+            "source --server n1 list -o json", "bindery source list --server n1 -o json",
+            "--server status health", "bindery health --server status",
+            "--ca a;b status", "bindery status --ca 'a;b'")
+        .forEach(
+            (typed, corrected) -> {
+              CommandRun run = CommandRun.of(typed.split(" "));
+              assertThat(run.exit()).as(typed).isEqualTo(2);
+              assertThat(run.err()).contains("Did you mean: " + corrected + "?");
+            });
+    assertThat(CommandRun.of("--nonsense", "status").err()).doesNotContain("status --nonsense");
+  }
+
+  @Test
+  void root_synonymOfACommand_suggestsThatCommand() {
+    assertThat(CommandRun.of("backup").err()).contains("Did you mean: bindery snapshot save FILE?");
+    assertThat(CommandRun.of("restore", "x").err()).contains("bindery snapshot restore");
+  }
+
+  @Test
+  void logFormat_unknownOrWithoutFollow_isAUsageError() {
+    CommandRun unknown =
+        CommandRun.with(Map.of("BINDERY_LOG_FORMAT", "xml"), "", "feed", "dhcpd", "x", "--follow");
+
+    assertThat(unknown.exit()).isEqualTo(2);
+    assertThat(unknown.err()).contains("--log-format", "xml");
+    assertThat(CommandRun.of("feed", "dhcpd", "x", "--log-format=json").err())
+        .contains("--log-format requires --follow");
+  }
 }

@@ -1,5 +1,6 @@
 package bindery.command;
 
+import bindery.logging.LogFormat;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 import picocli.CommandLine;
@@ -27,6 +28,11 @@ public abstract class BaseCommand implements Callable<Integer> {
   protected final void printMessage(String line) {
     err().println(line);
     err().flush();
+  }
+
+  /** Returns the format of standard error. It is called after parsing, before {@link #call}. */
+  protected LogFormat logFormat() {
+    return LogFormat.TEXT;
   }
 
   protected final ParameterException usageError(String message) {

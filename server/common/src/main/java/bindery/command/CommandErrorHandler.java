@@ -24,8 +24,11 @@ final class CommandErrorHandler {
     problems.forEach(problem -> err.println("Error: " + problem));
     Optional<String> suggestion =
         e instanceof UnmatchedArgumentException unmatched
-            ? CommandSuggester.suggest(
-                command.getCommandSpec().qualifiedName(), unmatched.getUnmatched())
+            ? ArgumentOrder.correct(command.getCommandSpec().root(), List.of(arguments))
+                .or(
+                    () ->
+                        CommandSuggester.suggest(
+                            command.getCommandSpec().qualifiedName(), unmatched.getUnmatched()))
             : Optional.empty();
     if (suggestion.isPresent()) {
       err.println("Did you mean: " + suggestion.get() + "?");

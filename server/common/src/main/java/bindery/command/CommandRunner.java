@@ -1,6 +1,8 @@
 package bindery.command;
 
 import bindery.base.ProgramVersion;
+import bindery.logging.JsonLog;
+import bindery.logging.LogFormat;
 import bindery.model.FutureFailure;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
@@ -42,6 +44,10 @@ public final class CommandRunner {
     CommandLine.IExecutionStrategy delegate = new CommandLine.RunLast();
     root.setExecutionStrategy(
         parsed -> {
+          if (logFormat(parsed) == LogFormat.JSON) {
+            JsonLog.enable();
+            root.setErr(new PrintWriter(JsonLog.newMessageWriter(), true));
+          }
           PrintWriter err = EscapingWriter.wrap(root.getErr());
           warnings.get().forEach(warning -> err.println("Warning: " + warning));
           // help uses its own ANSI codes
@@ -60,6 +66,13 @@ public final class CommandRunner {
             CommandErrorHandler.handleFailure(
                 translation.apply(FutureFailure.cause(thrown)), command));
     return root;
+  }
+
+  private static LogFormat logFormat(CommandLine.ParseResult parsed) {
+    List<CommandLine> path = parsed.asCommandLineList();
+    return path.get(path.size() - 1).getCommandSpec().userObject() instanceof BaseCommand command
+        ? command.logFormat()
+        : LogFormat.TEXT;
   }
 
   /** Directs output to the stream, and fails a command whose output cannot be written. */

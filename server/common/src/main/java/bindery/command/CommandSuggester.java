@@ -5,11 +5,24 @@ import bindery.model.Ipv6Address;
 import bindery.model.RemoteId;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Suggests an omitted subcommand from the form of the key or file name. */
+/** Suggests a command from a synonym, or an omitted one from the form of the key or file name. */
 public final class CommandSuggester {
+  // The words that other tools use for these tasks.
+  private static final Map<String, String> SYNONYMS =
+      Map.of(
+          "backup", "bindery snapshot save FILE",
+          "restore", "bindery snapshot restore FILE",
+          "find", "bindery lease find VALUE",
+          "search", "bindery lease find VALUE",
+          "history", "bindery lease history VALUE",
+          "export", "bindery lease export FILE",
+          "import", "bindery feed kea-csv FILE",
+          "version", "bindery --version");
+
   private CommandSuggester() {}
 
   /**
@@ -23,6 +36,7 @@ public final class CommandSuggester {
       return Optional.empty();
     }
     return switch (group) {
+      case "bindery" -> Optional.ofNullable(SYNONYMS.get(unmatched.get(0)));
       case "bindery query" -> suggestForKey(unmatched.get(0));
       case "bindery lease" -> suggestForLease(unmatched.get(0));
       case "bindery feed" -> suggestForFile(unmatched.get(0));

@@ -12,7 +12,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 
 /**
  * Gives a command access to its process: environment variables, standard streams and terminal
@@ -22,7 +21,7 @@ import java.util.stream.IntStream;
  * @param out standard output for binary data; text uses picocli's writer
  * @param terminal whether standard error is a terminal, so that progress can be drawn
  * @param columns the terminal width of standard output; empty if it is not a terminal
- * @param isInteractive whether all three standard streams are a terminal, so that a command may ask
+ * @param interaction how far a command can interact with its operator
  */
 public record Invocation(
     Map<String, String> environment,
@@ -30,10 +29,20 @@ public record Invocation(
     OutputStream out,
     boolean terminal,
     OptionalInt columns,
-    boolean isInteractive) {
+    Interaction interaction) {
   private static final Pattern STTY_SIZE = Pattern.compile("\\d+ (\\d+)\\s*");
   private static final int COLUMNS_DEFAULT = 80;
   private static final int STTY_TIMEOUT_SECONDS = 2;
+
+  /** Tells from the standard streams whether an operator is present. */
+  public enum Interaction {
+    /** Standard input is not a terminal, as in a cron job or a service. */
+    NONE,
+    /** Standard input is a terminal, but output is redirected, so a question may stay unseen. */
+    INPUT_ONLY,
+    /** All three standard streams are a terminal. */
+    FULL
+  }
 
   public Invocation {
     environment = Map.copyOf(environment);
@@ -46,7 +55,7 @@ public record Invocation(
       OutputStream out,
       boolean terminal,
       OptionalInt columns) {
-    this(environment, in, out, terminal, columns, false);
+    this(environment, in, out, terminal, columns, Interaction.NONE);
   }
 
   /** Creates an invocation whose standard output is not a terminal and discards binary data. */
@@ -61,7 +70,16 @@ public record Invocation(
         out,
         isTerminal(descriptorTarget(2)),
         columnsOf(descriptorTarget(1)),
-        IntStream.of(0, 1, 2).allMatch(descriptor -> isTerminal(descriptorTarget(descriptor))));
+        interactionOfProcess());
+  }
+
+  private static Interaction interactionOfProcess() {
+    if (!isTerminal(descriptorTarget(0))) {
+      return Interaction.NONE;
+    }
+    return isTerminal(descriptorTarget(1)) && isTerminal(descriptorTarget(2))
+        ? Interaction.FULL
+        : Interaction.INPUT_ONLY;
   }
 
   // The JDK cannot test a single descriptor, but on Linux its link target shows it. Other systems

@@ -111,7 +111,8 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     view.clusterDuid().ifPresent(duid -> status.setClusterDuid(toByteString(duid.octets())));
     List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
     for (Source source : view.sources()) {
-      status.addSources(sourceStatus(source, view.isSilent(source), activity, warnings));
+      status.addSources(
+          sourceStatus(source, view, status.getClockOffsetMillis(), activity, warnings));
     }
     warnings.forEach(warning -> status.addWarnings(warning.text()));
     for (Job job : view.jobs()) {
@@ -128,7 +129,11 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
   }
 
   private static SourceStatus sourceStatus(
-      Source source, boolean isSilent, FeederActivity activity, List<SourceWarning> warnings) {
+      Source source,
+      StoreView view,
+      long clockOffsetMillis,
+      FeederActivity activity,
+      List<SourceWarning> warnings) {
     SourceStatus.Builder status =
         SourceStatus.newBuilder()
             .setName(source.getName())
@@ -136,9 +141,13 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
             .setFed(source.getFed())
             .setPartlyFed(source.getPartlyFed())
             .setAhead(source.getAhead())
-            .setSilent(isSilent)
+            .setSilent(view.isSilent(source))
             .setDisconnected(activity.isDisconnected(source));
     activity.sync(source).ifPresent(status::setSync);
+    // Cluster time advances only with log entries, so it stands still without a quorum.
+    long nowMillis =
+        Math.max(view.clusterTimeMillis(), System.currentTimeMillis() - clockOffsetMillis);
+    activity.heardMillis(source, nowMillis).ifPresent(status::setHeardMillis);
     activity.lagMillis(source).ifPresent(status::setLagMillis);
     warnings.stream()
         .filter(warning -> warning.sources().contains(source.getName()))

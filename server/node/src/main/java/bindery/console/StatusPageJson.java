@@ -199,6 +199,7 @@ public final class StatusPageJson {
               .put(
                   "quiet_millis",
                   last == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - last))
+              .put("heard_millis", source.hasHeardMillis() ? source.getHeardMillis() : -1)
               .put("silent", source.getSilent())
               .put("fed", source.getFed())
               .put("disconnected", source.getDisconnected());

@@ -1,17 +1,13 @@
 package bindery.node;
 
 import bindery.console.RecentLogEvents;
+import bindery.logging.JsonLog;
+import bindery.logging.LogFormat;
 import bindery.logging.ProcessLog;
-import bindery.model.VisibleText;
-import bindery.node.config.LogFormat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.ConsoleAppender;
-import ch.qos.logback.core.encoder.Encoder;
-import java.nio.charset.StandardCharsets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
@@ -45,7 +41,7 @@ public final class Logging {
     if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context) {
       switch (format) {
         case TEXT -> {}
-        case JSON -> useJsonEncoder(context);
+        case JSON -> JsonLog.enable();
       }
       context.addTurboFilter(new LogRateLimitFilter(System::nanoTime));
       context.getLogger("bindery").setLevel(Level.INFO);
@@ -67,38 +63,6 @@ public final class Logging {
       recorder.start();
       context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(recorder);
     }
-  }
-
-  private static void useJsonEncoder(LoggerContext context) {
-    if (context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")
-        instanceof ConsoleAppender<ILoggingEvent> appender) {
-      appender.setEncoder(jsonEncoder(context));
-    }
-  }
-
-  /** Returns an encoder for the JSON format described in docs/logs.md. */
-  static Encoder<ILoggingEvent> jsonEncoder(LoggerContext context) {
-    JsonEncoder encoder =
-        new JsonEncoder() {
-          // JSON escaping leaves some characters that terminals interpret.
-          @Override
-          public byte[] encode(ILoggingEvent event) {
-            String line = new String(super.encode(event), StandardCharsets.UTF_8).stripTrailing();
-            return (VisibleText.of(line) + "\n").getBytes(StandardCharsets.UTF_8);
-          }
-        };
-    encoder.setContext(context);
-    encoder.setWithSequenceNumber(false);
-    encoder.setWithNanoseconds(false);
-    encoder.setWithContext(false);
-    encoder.setWithMarkers(false);
-    encoder.setWithMDC(false);
-    encoder.setWithKVPList(false);
-    encoder.setWithMessage(false);
-    encoder.setWithArguments(false);
-    encoder.setWithFormattedMessage(true);
-    encoder.start();
-    return encoder;
   }
 
   /** Returns the buffer that is filled after {@link #enableNodeLogging}. */

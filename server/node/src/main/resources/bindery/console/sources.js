@@ -48,7 +48,7 @@ const COLUMNS = [
   { title: "Source", cell: nameAndFeeders },
   { title: "State", cell: state },
   { title: "Lag", isNumeric: true, cell: (source) => (source.lag_millis === undefined ? "-" : duration(source.lag_millis)) },
-  { title: "Last seen", isNumeric: true, cell: (source) => ago(source.quiet_millis) },
+  { title: "Last seen", isNumeric: true, cell: (source) => ago(source.heard_millis) },
 ];
 
 const UNKNOWN_COLUMNS = [

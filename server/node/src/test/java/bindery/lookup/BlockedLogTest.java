@@ -3,10 +3,10 @@ package bindery.lookup;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.logging.LogFormat;
 import bindery.logging.LogbackProvider;
 import bindery.logging.ProcessLog;
 import bindery.node.Logging;
-import bindery.node.config.LogFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;

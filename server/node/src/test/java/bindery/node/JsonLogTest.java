@@ -3,6 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
+import bindery.logging.JsonLog;
 import bindery.model.VisibleText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -37,7 +38,7 @@ final class JsonLogTest {
 
   private final LoggerContext context = new LoggerContext();
   private final Logger logger = context.getLogger(LOGGER);
-  private final Encoder<ILoggingEvent> encoder = Logging.jsonEncoder(context);
+  private final Encoder<ILoggingEvent> encoder = JsonLog.newEncoder(context);
   private final ObjectMapper strict =
       new ObjectMapper()
           .configure(JsonParser.Feature.STRICT_DUPLICATE_DETECTION, true)

@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.node.config.LogFormat;
+import bindery.logging.LogFormat;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -9,6 +9,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.v1.CheckStatus;
+import bindery.v1.ClusterStatus;
 import bindery.v1.Problem;
 import bindery.v1.ProveResponse;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -17,10 +18,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /**
  * Implements {@code bindery health}, which checks that each node can commit a log entry and read
@@ -31,7 +34,8 @@ import picocli.CommandLine.Mixin;
     description = {
       "Checks that each node can write and read. The node commits a Raft log entry, applies it, and"
           + " reads from its store.",
-      "Lists each problem with its cause and remedy, and marks those that can cost routes.",
+      "Lists each problem with its cause and remedy, and marks those that can cost routes. On a"
+          + " terminal, it begins with the console's verdict, and shows each problem once.",
       "Exits with 3 if a node fails or is unreachable. A degraded cluster, all other problems, and"
           + " members that were not checked, are warnings."
     },
@@ -44,6 +48,11 @@ public final class HealthCommand extends BaseCommand {
 
   @Mixin private FormatArguments output = new FormatArguments();
 
+  @Option(
+      names = "--fail-on-route-risk",
+      description = "Also exits with 3 if a problem can cost routes, such as a stopped feeder.")
+  private boolean failsOnRouteRisk;
+
   private final boolean isTerminal;
 
   public HealthCommand(Invocation invocation) {
@@ -53,19 +62,32 @@ public final class HealthCommand extends BaseCommand {
   @Override
   public Integer call() throws InterruptedException {
     List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
-    ClusterSummary.print(
-        replies.stream()
-            .flatMap(reply -> reply.findResponse().stream())
-            .map(ProveResponse::getClusterStatus)
-            .toList(),
-        isTerminal,
-        err());
+    List<ProveResponse> responses =
+        replies.stream().flatMap(reply -> reply.findResponse().stream()).toList();
+    List<ClusterStatus> views = responses.stream().map(ProveResponse::getClusterStatus).toList();
+    List<ReportedProblem> problems = ReportedProblem.merge(responses);
+    boolean canCostRoutes = problems.stream().anyMatch(ReportedProblem::canCostRoutes);
+    int warnings = (int) problems.stream().filter(ReportedProblem::needsAttention).count();
+    long failures = replies.size() - responses.stream().filter(HealthCommand::isHealthy).count();
+    Optional<String> summary =
+        isTerminal
+            ? ClusterSummary.verdict(views, canCostRoutes, warnings, failures)
+            : ClusterSummary.describe(views, isTerminal, warnings);
+    summary.ifPresent(this::printMessage);
     switch (output.format()) {
       case table -> printTable(replies, out());
       case json -> replies.forEach(reply -> out().println(json(reply)));
     }
     out().flush();
-    return (reportProblems(replies) ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+    replies.forEach(this::printMessagesOf);
+    if (isTerminal) {
+      problems.forEach(problem -> printMessage(problem.toLine("")));
+    }
+    if (responses.size() == replies.size()) {
+      warnOfUncheckedMembers(responses);
+    }
+    boolean hasFailed = failures > 0 || (failsOnRouteRisk && canCostRoutes);
+    return (hasFailed ? ExitCode.UNHEALTHY : ExitCode.OK).number();
   }
 
   private static void printTable(List<Reply<ProveResponse>> replies, PrintWriter out) {
@@ -144,65 +166,34 @@ public final class HealthCommand extends BaseCommand {
     }
   }
 
-  private void printProblems(String prefix, CheckStatus check) {
-    boolean isOk =
-        check.getVerdict() != CheckStatus.Verdict.FAILED
-            && check.getVerdict() != CheckStatus.Verdict.WARNING;
-    if (isOk && !isTerminal) {
-      return; // scripts treat output on standard error as a problem
+  private void printMessagesOf(Reply<ProveResponse> reply) {
+    ProveResponse response = reply.response();
+    if (response == null) {
+      ApiException failure = reply.failure();
+      printMessage("Error: " + (failure == null ? reply.server() : failure.getMessage()));
+      return;
     }
-    String level =
-        switch (check.getVerdict()) {
-          case FAILED -> "Error: ";
-          case WARNING -> "Warning: ";
-          case OK, VERDICT_UNSPECIFIED, UNRECOGNIZED -> "Note: ";
-        };
-    String start = level + prefix + check.getName() + ": ";
-    if (!isOk && check.getProblemsCount() == 0) { // from an older node
-      printMessage(start + check.getText());
+    String server = reply.server() + ": ";
+    if (!response.getFault().isEmpty()) {
+      printMessage("Error: " + server + "node " + response.getNode() + ": " + response.getFault());
     }
-    for (Problem problem : check.getProblemsList()) {
-      printMessage(
-          "%s%s. %s [%s%s]"
-              .formatted(
-                  start,
-                  problem.getCause(),
-                  problem.getRemedy(),
-                  problem.getName(),
-                  problem.getCanCostRoutes() ? ", can cost routes" : ""));
+    if (!isTerminal) {
+      // Scripts expect a line for each node, and treat any output on standard error as a problem.
+      ReportedProblem.of(response).stream()
+          .filter(ReportedProblem::needsAttention)
+          .forEach(problem -> printMessage(problem.toLine(server)));
     }
   }
 
-  /** Prints errors and warnings, and returns true if there are no errors. */
-  private boolean reportProblems(List<Reply<ProveResponse>> replies) {
-    boolean isHealthy = true;
-    Set<String> uncheckedMembers = new TreeSet<>();
-    for (Reply<ProveResponse> reply : replies) {
-      ProveResponse response = reply.response();
-      ApiException failure = reply.failure();
-      if (response == null) {
-        isHealthy = false;
-        printMessage("Error: " + (failure == null ? reply.server() : failure.getMessage()));
-        continue;
-      }
-      isHealthy &= isHealthy(response);
-      String prefix = reply.server() + ": node " + response.getNode() + ": ";
-      if (!response.getFault().isEmpty()) {
-        printMessage("Error: " + prefix + response.getFault());
-      }
-      response.getChecksList().forEach(check -> printProblems(prefix, check));
-      uncheckedMembers.addAll(response.getMembersList());
-    }
-    for (Reply<ProveResponse> reply : replies) {
-      reply.findResponse().map(ProveResponse::getNode).ifPresent(uncheckedMembers::remove);
-    }
-    if (!uncheckedMembers.isEmpty()
-        && replies.stream().allMatch(reply -> reply.response() != null)) {
+  private void warnOfUncheckedMembers(List<ProveResponse> responses) {
+    Set<String> unchecked = new TreeSet<>();
+    responses.forEach(response -> unchecked.addAll(response.getMembersList()));
+    responses.forEach(response -> unchecked.remove(response.getNode()));
+    if (!unchecked.isEmpty()) {
       printMessage(
           "Warning: members not checked: "
-              + String.join(", ", uncheckedMembers)
+              + String.join(", ", unchecked)
               + " (give each member's API address with --server)");
     }
-    return isHealthy;
   }
 }

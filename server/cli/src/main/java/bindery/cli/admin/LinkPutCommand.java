@@ -5,6 +5,7 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -128,10 +129,12 @@ public final class LinkPutCommand extends BaseCommand {
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     PutLinkResponse response;
     try (ServerList servers = api.servers()) {
-      if (confirmation.isRequired()) {
-        new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-            .confirmReplacement(link.build());
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+                  .confirmReplacement(link.build()));
       response = new LinkClient(servers, api.timeout()).put(link.build(), expected);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

@@ -7,6 +7,7 @@ import bindery.argument.ArgumentConverters.Name;
 import bindery.argument.ArgumentConverters.RaftEndpoint;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -141,10 +142,12 @@ public abstract sealed class MemberCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout)
         throws ApiException, CommandException, InterruptedException {
-      if (confirmation.isRequired()) {
-        new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
-            .confirmRemoval(name.text());
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
+                  .confirmRemoval(name.text()));
     }
 
     @Override
@@ -191,10 +194,12 @@ public abstract sealed class MemberCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout)
         throws ApiException, CommandException, InterruptedException {
-      if (confirmation.isRequired()) {
-        new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
-            .confirmRemoval(name.text());
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
+                  .confirmRemoval(name.text()));
     }
 
     @Override

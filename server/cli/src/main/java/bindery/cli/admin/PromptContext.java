@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 /** Lets the prompt of a destructive command read the cluster's state and ask the operator. */
 record PromptContext(
     Confirmation confirmation, ServerList servers, Duration timeout, PrintWriter err) {
-  /** Blocks until the operator answers, and throws unless the answer is yes. */
-  void ask(List<String> consequences, String question) throws CommandException {
+  /** Blocks and throws as {@link Confirmation#ask} does. */
+  void ask(List<String> consequences, String question)
+      throws CommandException, InterruptedException {
     confirmation.ask(err, consequences, question);
   }
 

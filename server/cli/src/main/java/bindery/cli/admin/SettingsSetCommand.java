@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -73,10 +74,12 @@ public final class SettingsSetCommand extends BaseCommand {
   public Integer call() throws CommandException, InterruptedException {
     SetSettingsRequest request = request();
     try (ServerList servers = api.servers()) {
-      if (confirmation.isRequired()) {
-        new RetentionPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-            .confirm(request);
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new RetentionPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
+                  .confirm(request));
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
       printMessage("settings changed at revision " + revision);
     } catch (ApiException e) {

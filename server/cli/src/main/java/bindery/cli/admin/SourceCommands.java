@@ -6,6 +6,7 @@ import bindery.apiclient.SourceClient;
 import bindery.argument.ArgumentConverters.Name;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -75,10 +76,12 @@ public abstract sealed class SourceCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout, String source)
         throws ApiException, CommandException, InterruptedException {
-      if (confirmation.isRequired()) {
-        new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
-            .confirmSweep();
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
+                  .confirmSweep());
     }
 
     @Override
@@ -106,10 +109,12 @@ public abstract sealed class SourceCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout, String source)
         throws ApiException, CommandException, InterruptedException {
-      if (confirmation.isRequired()) {
-        new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
-            .confirmRemoval();
-      }
+      LossPrompt.runIfRequired(
+          confirmation,
+          err(),
+          () ->
+              new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
+                  .confirmRemoval());
     }
 
     @Override

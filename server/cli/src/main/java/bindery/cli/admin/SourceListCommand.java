@@ -56,7 +56,7 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
             List.of(
                 source.getName(),
                 String.join(",", feeders),
-                lastSeen(source, status.getClusterTimeMillis()),
+                LastContact.format(status, source),
                 source.hasSkewMillis() ? source.getSkewMillis() + "ms" : "-",
                 source.getWarningsCount() == 0 ? "-" : String.join(",", source.getWarningsList()),
                 state(status, source)));
@@ -75,6 +75,7 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
                 + source.getName()
                 + " is disconnected, so its new leases are missing; start its feeder");
       }
+      LastContact.findCaveat(status, source).ifPresent(notes::add);
       for (FeederStatus feeder : source.getFeedersList()) {
         if (!feeder.getAddress().isEmpty()) {
           notes.add(
@@ -120,13 +121,6 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
 
   static String lag(SourceStatus source) {
     return "lag " + Durations.format(source.getLagMillis() / 1_000);
-  }
-
-  static String lastSeen(SourceStatus source, long clusterTimeMillis) {
-    return source.getLastItemMillis() == 0
-        ? "never"
-        : Durations.format(Math.max(0, clusterTimeMillis - source.getLastItemMillis()) / 1_000)
-            + " ago";
   }
 
   /** Describes the most important state of the source. */

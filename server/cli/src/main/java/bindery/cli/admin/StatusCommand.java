@@ -13,7 +13,11 @@ import bindery.v1.MemberStatus;
 import bindery.v1.Role;
 import bindery.v1.StatusResponse;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -53,14 +57,15 @@ public final class StatusCommand extends BaseCommand {
       }
       reply.findResponse().ifPresent(status -> errors.addAll(findErrors(reply.server(), status)));
     }
-    boolean anyReached = replies.stream().anyMatch(reply -> reply.findResponse().isPresent());
-    ClusterSummary.print(
-        replies.stream()
-            .flatMap(reply -> reply.findResponse().stream())
-            .map(StatusResponse::getClusterStatus)
-            .toList(),
-        isTerminal,
-        err());
+    List<StatusResponse> responses =
+        replies.stream().flatMap(reply -> reply.findResponse().stream()).toList();
+    boolean anyReached = !responses.isEmpty();
+    List<String> warnings = warnings(responses);
+    ClusterSummary.describe(
+            responses.stream().map(StatusResponse::getClusterStatus).toList(),
+            isTerminal,
+            warnings.size())
+        .ifPresent(this::printMessage);
     switch (output.format()) {
       case table -> {
         if (anyReached) {
@@ -70,19 +75,38 @@ public final class StatusCommand extends BaseCommand {
       case json -> replies.forEach(reply -> out().println(StatusFormatter.json(reply)));
     }
     out().flush();
-    for (Reply<StatusResponse> reply : replies) {
-      StatusResponse status = reply.response();
-      if (status != null) {
-        for (String warning : status.getWarningsList()) {
-          printMessage("Warning: " + status.getNode() + ": " + warning);
-        }
-      }
-    }
+    warnings.forEach(warning -> printMessage("Warning: " + warning));
+    responses.stream()
+        .flatMap(
+            status ->
+                status.getSourcesList().stream()
+                    .flatMap(source -> LastContact.findCaveat(status, source).stream()))
+        .forEach(this::printMessage);
     errors.forEach(error -> printMessage("Error: " + error));
     if (!anyReached) {
       return ExitCode.UNREACHABLE.number();
     }
     return (errors.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  /** Returns a line for each node's warning. On a terminal, equal warnings share one line. */
+  private List<String> warnings(List<StatusResponse> responses) {
+    if (!isTerminal) {
+      return responses.stream()
+          .flatMap(
+              status ->
+                  status.getWarningsList().stream().map(text -> status.getNode() + ": " + text))
+          .toList();
+    }
+    Map<String, Set<String>> nodesByText = new LinkedHashMap<>();
+    for (StatusResponse status : responses) {
+      for (String text : status.getWarningsList()) {
+        nodesByText.computeIfAbsent(text, unused -> new LinkedHashSet<>()).add(status.getNode());
+      }
+    }
+    return nodesByText.entrySet().stream()
+        .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
+        .toList();
   }
 
   private static List<String> findErrors(HostPort server, StatusResponse status) {

@@ -183,7 +183,7 @@ final class StatusFormatter {
   private static String state(StatusResponse status, SourceStatus source) {
     return SourceListCommand.state(status, source)
         + ", last contact "
-        + SourceListCommand.lastSeen(source, status.getClusterTimeMillis())
+        + LastContact.format(status, source)
         + (source.hasLagMillis() ? ", " + SourceListCommand.lag(source) : "")
         + (source.getDisconnected() ? ", disconnected" : "");
   }
@@ -280,6 +280,9 @@ final class StatusFormatter {
   static void put(ObjectNode object, SourceStatus source) {
     object.put("name", source.getName());
     object.put("last_item_millis", source.getLastItemMillis());
+    if (source.hasHeardMillis()) {
+      object.put("heard_millis", source.getHeardMillis());
+    }
     object.put("fed", source.getFed());
     object.put("partly_fed", source.getPartlyFed());
     object.put("silent", source.getSilent());

@@ -7,6 +7,7 @@ import bindery.dhcpd.DhcpdLeaseFileReader;
 import bindery.dhcpd.DhcpdLeaseJournal;
 import bindery.feeder.FeederId;
 import bindery.feeder.tail.LeaseFileTailer;
+import bindery.logging.LogFormat;
 import java.nio.file.Path;
 import java.util.List;
 import picocli.CommandLine;
@@ -56,6 +57,11 @@ public final class FeedDhcpdCommand extends BaseCommand {
   public FeedDhcpdCommand(Invocation invocation) {
     this.invocation = invocation;
     confirmation = new Confirmation(invocation);
+  }
+
+  @Override
+  protected LogFormat logFormat() {
+    return followArguments.logFormat();
   }
 
   @Override

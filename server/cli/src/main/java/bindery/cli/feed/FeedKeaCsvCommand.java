@@ -19,6 +19,7 @@ import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.csv.KeaLeaseFileReader;
 import bindery.kea.syntax.KeaFormatException;
+import bindery.logging.LogFormat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,6 +97,11 @@ public final class FeedKeaCsvCommand extends BaseCommand {
   public FeedKeaCsvCommand(Invocation invocation) {
     this.invocation = invocation;
     confirmation = new Confirmation(invocation);
+  }
+
+  @Override
+  protected LogFormat logFormat() {
+    return check.isChecking() ? LogFormat.TEXT : followArguments.logFormat();
   }
 
   @Override

@@ -8,6 +8,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
+import bindery.command.LogArguments;
 import bindery.command.LongRunningCommand;
 import bindery.command.SystemdNotifier;
 import bindery.command.SystemdWatchdog;
@@ -21,6 +22,7 @@ import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.kea.ha.options.KeaHaOption;
+import bindery.logging.LogFormat;
 import bindery.model.HostPort;
 import bindery.model.ListenAddress;
 import java.io.Closeable;
@@ -74,6 +76,8 @@ public final class FeedKeaHaCommand extends BaseCommand {
   @Mixin private FeedArguments arguments = new FeedArguments();
 
   @Mixin private CheckArguments check = new CheckArguments();
+
+  @Mixin private LogArguments log = new LogArguments();
 
   @Option(
       names = "--state",
@@ -135,6 +139,11 @@ public final class FeedKeaHaCommand extends BaseCommand {
 
   private <T> T get(KeaHaOption option, Class<T> type) {
     return find(option, type).orElseThrow();
+  }
+
+  @Override
+  protected LogFormat logFormat() {
+    return log.format(!check.isChecking());
   }
 
   @Override

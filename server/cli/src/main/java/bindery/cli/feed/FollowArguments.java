@@ -1,13 +1,16 @@
 package bindery.cli.feed;
 
+import bindery.command.LogArguments;
 import bindery.feeder.FeederId;
 import bindery.feeder.tail.PositionFile;
 import bindery.feeder.tail.TailerOptions;
+import bindery.logging.LogFormat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -37,6 +40,12 @@ final class FollowArguments {
               + " ${DEFAULT-VALUE}.")
   private Duration interval = Duration.ofMillis(200);
 
+  @Mixin private LogArguments log = new LogArguments();
+
+  LogFormat logFormat() {
+    return log.format(isFollowing);
+  }
+
   /**
    * Returns whether {@code --follow} was given.
    *
@@ -47,7 +56,7 @@ final class FollowArguments {
     if (isFollowing) {
       return true;
     }
-    rejectIfGiven(command, "--position", "--interval");
+    rejectIfGiven(command, "--position", "--interval", "--log-format");
     rejectIfGiven(command, dependentOptions);
     return false;
   }

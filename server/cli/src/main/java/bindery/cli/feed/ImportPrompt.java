@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.api.LossPrompt;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
 import bindery.feeder.FeederId;
@@ -22,9 +23,15 @@ record ImportPrompt(Confirmation confirmation, ApiArguments api, PrintWriter err
    * @param isSync whether the import removes the leases that its input lacks
    */
   void confirm(FeederId importer, boolean isSync) throws CommandException, InterruptedException {
-    if (!confirmation.isRequired()) {
-      return;
+    try {
+      LossPrompt.runIfRequired(confirmation, err, () -> askIfAtRisk(importer, isSync));
+    } catch (ApiException e) {
+      throw ApiErrors.of(e);
     }
+  }
+
+  private void askIfAtRisk(FeederId importer, boolean isSync)
+      throws ApiException, CommandException, InterruptedException {
     SourceStatus source = fetchSource(importer.source());
     List<FeederStatus> running =
         source.getFeedersList().stream().filter(FeederStatus::getLongRunning).toList();
@@ -53,15 +60,13 @@ record ImportPrompt(Confirmation confirmation, ApiArguments api, PrintWriter err
     confirmation.ask(err, lines, "Import into source " + source.getName() + "?");
   }
 
-  private SourceStatus fetchSource(String name) throws CommandException, InterruptedException {
+  private SourceStatus fetchSource(String name) throws ApiException, InterruptedException {
     try (ServerList servers = api.servers()) {
       return new AdminClient(servers, api.timeout())
           .status().getSourcesList().stream()
               .filter(source -> source.getName().equals(name))
               .findFirst()
               .orElse(SourceStatus.getDefaultInstance());
-    } catch (ApiException e) {
-      throw ApiErrors.of(e);
     }
   }
 }

@@ -20,6 +20,7 @@ import bindery.node.config.SampleConfig;
 import bindery.node.config.Setting;
 import bindery.raft.storage.StoreLocation;
 import bindery.tls.ValidityPolicy;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -60,14 +61,17 @@ import picocli.CommandLine.Option;
 public final class NodeCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(NodeCommand.class);
 
+  /** The file that {@code bindery.service} passes as {@code --config}. */
+  private static final Path SERVICE_CONFIG = Path.of("/etc/bindery/bindery.yaml");
+
   @Option(names = "--config", paramLabel = "FILE", description = "Configuration file (YAML).")
   private @Nullable Path config;
 
   @Option(
       names = "--check",
       description =
-          "Reports all configuration errors and exits. A member host name that does not resolve is"
-              + " only a warning.")
+          "Reports all configuration errors and exits. It reads a file only with --config. A member"
+              + " host name that does not resolve is only a warning.")
   private boolean check;
 
   @Option(
@@ -102,6 +106,9 @@ public final class NodeCommand extends BaseCommand {
       out().print(SampleConfig.generate());
       out().flush();
       return 0;
+    }
+    if (check) {
+      printMessage(describeCheckedInput());
     }
     NodeConfig loaded;
     ConfigSource source = new ConfigSource(flags(), System.getenv(), config);
@@ -139,6 +146,18 @@ public final class NodeCommand extends BaseCommand {
       return CommandLine.ExitCode.USAGE;
     }
     return run(source, loaded);
+  }
+
+  private String describeCheckedInput() {
+    if (config != null) {
+      return "checking " + config.toAbsolutePath() + ", the flags and the environment";
+    }
+    String text = "checking only the flags and the environment, because --config is not given";
+    // A user who cannot search the directory gets the warning too.
+    return Files.notExists(SERVICE_CONFIG)
+        ? text
+        : "Warning: %s; to check the service's file, run: bindery node --check --config %s"
+            .formatted(text, SERVICE_CONFIG);
   }
 
   private int run(ConfigSource source, NodeConfig loaded) {

@@ -80,18 +80,82 @@ final class HealthCommandTest {
     assertThat(run.err()).isEmpty();
   }
 
-  @Test
-  void health_onTerminal_reportsAHealthyClusterToo() {
+  private CommandRun runOnTerminal() {
     StringWriter err = new StringWriter();
-
     int exit =
         Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), true))
             .setOut(new PrintWriter(new StringWriter()))
             .setErr(new PrintWriter(err))
             .execute("health", "--server=" + first.address() + "," + second.address());
+    return new CommandRun(exit, "", err.toString());
+  }
 
-    assertThat(exit).isZero();
-    assertThat(err).hasToString("The cluster is healthy: 2 of 2 voters ready\n");
+  private static CheckStatus.Builder feedWarning(boolean canCostRoutes, String... causes) {
+    CheckStatus.Builder check = check("feed", CheckStatus.Verdict.WARNING, "").toBuilder();
+    for (String cause : causes) {
+      check.addProblems(
+          Problem.newBuilder()
+              .setName("late")
+              .addSources("kea1")
+              .setCause(cause)
+              .setRemedy("Fix it")
+              .setCanCostRoutes(canCostRoutes));
+    }
+    return check;
+  }
+
+  @Test
+  void health_onTerminal_reportsAHealthyClusterToo() {
+    CommandRun run = runOnTerminal();
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err()).isEqualTo("Cluster healthy (2 of 2 voters ready)\n");
+  }
+
+  @Test
+  void health_onTerminal_beginsWithTheVerdictAndShowsEachProblemOnce() {
+    first.setHealth(
+        healthy("n1")
+            .addChecks(check("disk", CheckStatus.Verdict.WARNING, "9 MiB free"))
+            .addChecks(feedWarning(true, "a for 30s", "b for 5s"))
+            .build());
+    second.setHealth(
+        healthy("n2")
+            .addChecks(check("disk", CheckStatus.Verdict.WARNING, "1 MiB free"))
+            .addChecks(feedWarning(true, "a for 31s", "b for 6s"))
+            .build());
+
+    CommandRun run = runOnTerminal();
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err().lines())
+        .containsExactly(
+            "Routers may lack routes (2 of 2 voters ready)",
+            "Warning: nodes n1, n2: feed: a for 30s. Fix it [late, can cost routes]",
+            "Warning: nodes n1, n2: feed: b for 5s. Fix it [late, can cost routes]",
+            "Warning: node n1: disk: 9 MiB free",
+            "Warning: node n2: disk: 1 MiB free");
+    assertThat(runHealth().err().lines()).hasSize(6).allMatch(line -> line.contains(": node n"));
+  }
+
+  @Test
+  void health_onTerminal_verdictMentionsWarningsAndFailedNodes() {
+    first.setHealth(healthy("n1").addChecks(feedWarning(false, "a")).build());
+    second.setHealth(healthy("n2").addChecks(feedWarning(false, "a")).build());
+    assertThat(runOnTerminal().err()).startsWith("Cluster healthy, with 1 warning (");
+
+    second.setHealth(healthy("n2").setFault("cannot read the store").build());
+    assertThat(runOnTerminal().err()).startsWith("Cluster healthy, but 1 node failed the check (");
+  }
+
+  @Test
+  void health_failOnRouteRisk_exits3OnlyIfAProblemCanCostRoutes() {
+    second.setHealth(healthy("n2").addChecks(feedWarning(false, "a")).build());
+    assertThat(runHealth("--fail-on-route-risk").exit()).isZero();
+
+    second.setHealth(healthy("n2").addChecks(feedWarning(true, "a")).build());
+    assertThat(runHealth("--fail-on-route-risk").exit()).isEqualTo(3);
+    assertThat(runHealth().exit()).isZero();
   }
 
   @Test

@@ -7,6 +7,7 @@ import bindery.cli.StubApiNode;
 import bindery.v1.SetSettingsRequest;
 import bindery.v1.StatusResponse;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,5 +74,28 @@ final class SettingsSetCommandTest {
 
     assertThat(run.exit()).isEqualTo(2);
     assertThat(run.err()).startsWith("Error: ");
+  }
+
+  @Test
+  void set_outputInAPipe_showsTheLossAndCanBeCancelled() throws IOException {
+    try (StubApiNode node = StubApiNode.start()) {
+      node.setStatus(StatusResponse.newBuilder().putSettings("retain-history", "24h").build());
+      String server = "--server=" + node.address();
+
+      CommandRun run = CommandRun.piped("settings", "set", "--retain-history=6m", server);
+
+      assertThat(run.err())
+          .contains("from 1 day to 6 minutes", "Continuing in 10 s")
+          .doesNotContain("[y/N]");
+      assertThat(node.settings).isEmpty();
+
+      for (CommandRun withoutWait :
+          List.of(
+              CommandRun.piped("settings", "set", "--retain-history=6m", "--yes", server),
+              CommandRun.piped("settings", "set", "--retain-history=6mo", server),
+              CommandRun.of("settings", "set", "--retain-history=6m", server))) {
+        assertThat(withoutWait.err()).isEqualTo("settings changed at revision 100\n");
+      }
+    }
   }
 }

@@ -13,6 +13,7 @@ import bindery.v1.Role;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -222,5 +223,50 @@ final class StatusCommandTest {
     assertThat(runStatus().out().replaceAll(" +", " "))
         .contains("source isc never fed, last contact never")
         .contains("jobs rehome 25%, sweeping of kea (9000 leases checked)");
+  }
+
+  private void assertLastContact(SourceStatus.Builder source, String expected, boolean hasCaveat) {
+    source.setName("kea").setLastItemMillis(1_764_000_005_000L - 35 * 60_000);
+    first.setStatus(status("n1", Role.LEADER, 100).setSources(0, source).build());
+
+    for (CommandRun run :
+        List.of(runStatus(), CommandRun.of("source", "list", "--server", first.address()))) {
+      assertThat(run.out()).contains(" " + expected);
+      assertThat(run.err().contains("is that of its last update")).isEqualTo(hasCaveat);
+    }
+  }
+
+  @Test
+  void lastContact_reportedByTheNode_replacesTheLastUpdate() {
+    assertLastContact(
+        SourceStatus.newBuilder().setHeardMillis(42_000).setDisconnected(true), "42s ago", false);
+    assertThat(runStatus("-o", "json").out())
+        .contains("\"last_item_millis\":1763997905000", "\"heard_millis\":42000");
+  }
+
+  @Test
+  void lastContact_olderNode_isNowIfConnectedAndElseHasACaveat() {
+    assertLastContact(
+        SourceStatus.newBuilder().addFeeders(FeederStatus.newBuilder().setAddress("10.0.0.5")),
+        "0s ago",
+        false);
+    assertLastContact(SourceStatus.newBuilder().setDisconnected(true), "35m", true);
+  }
+
+  @Test
+  void status_onTerminal_countsAndMergesEqualWarnings() {
+    ClusterStatus.Builder healthy = cluster(ClusterStatus.State.HEALTHY, "all ready");
+    first.setStatus(
+        status("n1", Role.LEADER, 1).setClusterStatus(healthy).addWarnings("w").build());
+    second.setStatus(
+        status("n2", Role.FOLLOWER, 1).setClusterStatus(healthy).addWarnings("w").build());
+
+    CommandRun run =
+        CommandRun.piped("status", "--server", first.address() + "," + second.address());
+
+    assertThat(run.err().lines())
+        .containsExactly("The cluster is healthy, with 1 warning: all ready", "Warning: n1, n2: w");
+    assertThat(runStatus("--server", second.address()).err().lines())
+        .containsExactly("Warning: n1: w", "Warning: n2: w");
   }
 }

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
@@ -61,6 +62,35 @@ public final class FeederActivity {
   // The store has no flag below level 5, and there is no report just after a start.
   boolean isLongRunning(Source source) {
     return SourceMode.isLongRunning(source) || reportOf(source).getLongRunning();
+  }
+
+  /**
+   * Returns the time since any node last had contact with one of the source's feeders: 0 while one
+   * is connected, and empty if there has been no contact.
+   *
+   * @param nowMillis the current time by the cluster's clock, in milliseconds since 1970
+   */
+  public OptionalLong heardMillis(Source source, long nowMillis) {
+    if (source.getFeedersList().stream().anyMatch(each -> connection(source, each).isPresent())) {
+      return OptionalLong.of(0);
+    }
+    SourceReport report = reportOf(source);
+    LongStream.Builder ages = LongStream.builder();
+    if (report.hasIdleMillis()) {
+      ages.add(report.getIdleMillis());
+    }
+    if (report.hasRelayedIdleMillis()) {
+      ages.add(report.getRelayedIdleMillis());
+    }
+    // The reports omit one-time imports, and all contact before the cluster's last restart.
+    long stored =
+        source.getFeedersList().stream()
+            .mapToLong(Feeder::getLastItemMillis)
+            .reduce(source.getLastItemMillis(), Math::max);
+    if (stored != 0) {
+      ages.add(Math.max(0, nowMillis - stored));
+    }
+    return ages.build().min();
   }
 
   /** Returns the lag of the source's slowest feeder; empty if no connected feeder reports one. */

@@ -1,5 +1,6 @@
 package bindery.node.config;
 
+import bindery.logging.LogFormat;
 import bindery.model.NodeApi;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;

@@ -14,7 +14,9 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
+import bindery.command.LogArguments;
 import bindery.command.LongRunningCommand;
+import bindery.logging.LogFormat;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
@@ -218,8 +220,15 @@ public final class RoutesCommand extends BaseCommand {
 
   @Mixin private TlsArguments tls = new TlsArguments();
 
+  @Mixin private LogArguments log = new LogArguments();
+
   public RoutesCommand(Invocation invocation) {
     this.invocation = invocation;
+  }
+
+  @Override
+  protected LogFormat logFormat() {
+    return log.format(!isDryRun);
   }
 
   @Override
