@@ -210,6 +210,8 @@ final class MemberTlsTest {
         .untilAsserted(() -> assertThat(lastSeenMillis(three, "n1")).isGreaterThan(3_000));
     awaitBarrier(one);
     awaitBarrier(two);
+    // Its read index stream was opened before the revocation.
+    assertThat(three.barrier()).failsWithin(TIMEOUT);
 
     edge.node("n3", "127.0.0.1");
     await().atMost(TIMEOUT).until(() -> lastSeenMillis(three, "n1") < 3_000);

@@ -15,8 +15,6 @@ import bindery.peer.v1.Progress;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.peer.v1.ProposeRequest;
-import bindery.peer.v1.ReadIndexReply;
-import bindery.peer.v1.ReadIndexRequest;
 import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureRequest;
 import bindery.peer.v1.ReleaseCheckpoint;
@@ -28,6 +26,7 @@ import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerConnectivity;
 import bindery.raft.peer.PeerMethods;
 import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.ReadIndexService;
 import bindery.raft.peer.RevertDetector;
 import bindery.raft.peer.VoteGate;
 import bindery.raft.propose.CommandLimits;
@@ -38,7 +37,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.util.EnumSet;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -53,7 +51,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the peer RPCs on the Raft port: heartbeats, forwarded proposals, read index, checkpoints
- * and membership changes. Runs on the port's threads, which may block.
+ * and membership changes. Runs on the port's threads, which may block, except for {@link
+ * ReadIndexService}.
  */
 final class PeerService implements GrpcServices.Customizer {
   // The extra slots are for the sender's barriers.
@@ -67,10 +66,11 @@ final class PeerService implements GrpcServices.Customizer {
   private final MemberClocks clocks;
   private final PeerSecurity security;
   private final boolean isJoining;
+  private final ReadIndexService readIndexes;
   private final LastQueriesExchange lastQueries = new LastQueriesExchange();
   private volatile @Nullable ProposalDispatcher proposer;
   private volatile @Nullable MemberChangeExecutor changeExecutor;
-  private volatile @Nullable Supplier<Optional<ReadIndexReply>> readIndexResponder;
+
   private volatile @Nullable PeerConnectivity connectivity;
 
   PeerService(
@@ -88,17 +88,21 @@ final class PeerService implements GrpcServices.Customizer {
     this.clocks = clocks;
     this.security = security;
     this.isJoining = isJoining;
+    readIndexes = new ReadIndexService(admission);
   }
 
   void serve(
       ProposalDispatcher newProposer,
       MemberChangeExecutor newChangeExecutor,
-      Supplier<Optional<ReadIndexReply>> newReadIndexResponder,
       PeerConnectivity newConnectivity) {
     proposer = newProposer;
     changeExecutor = newChangeExecutor;
-    readIndexResponder = newReadIndexResponder;
+
     connectivity = newConnectivity;
+  }
+
+  ReadIndexService readIndexes() {
+    return readIndexes;
   }
 
   LastQueriesExchange lastQueries() {
@@ -119,6 +123,7 @@ final class PeerService implements GrpcServices.Customizer {
     // The interceptor added last runs first: the identity check, admission, then the gates.
     server
         .addService(definition())
+        .callExecutor(readIndexes)
         .intercept(new VoteGate(reverts))
         .intercept(admission.gate())
         .intercept(admission);
@@ -129,7 +134,8 @@ final class PeerService implements GrpcServices.Customizer {
     return ServerServiceDefinition.builder(PeerMethods.SERVICE)
         .addMethod(PeerMethods.HELLO, ServerCalls.asyncUnaryCall(this::heartbeat))
         .addMethod(PeerMethods.PROPOSE, ServerCalls.asyncBidiStreamingCall(this::propose))
-        .addMethod(PeerMethods.READ_INDEX, ServerCalls.asyncUnaryCall(this::readIndex))
+        .addMethod(PeerMethods.READ_INDEX, ServerCalls.asyncUnaryCall(readIndexes::answerOnce))
+        .addMethod(PeerMethods.READ_INDEX_STREAM, readIndexes::openStream)
         .addMethod(PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(this::openCheckpoint))
         .addMethod(PeerMethods.FETCH_CHUNK, ServerCalls.asyncUnaryCall(this::fetchChunk))
         .addMethod(PeerMethods.RELEASE_CHECKPOINT, ServerCalls.asyncUnaryCall(this::release))
@@ -171,9 +177,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -244,7 +252,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();
@@ -263,28 +272,6 @@ final class PeerService implements GrpcServices.Customizer {
         complete();
       }
     }
-  }
-
-  private void readIndex(ReadIndexRequest request, StreamObserver<ReadIndexReply> reply) {
-    Identity self = admission.identity();
-    if (!request.getCluster().equals(self.getCluster())
-        || !request.getNode().equals(self.getNode())) {
-      reply.onError(
-          failure(
-              Status.FAILED_PRECONDITION,
-              "the read index request reached node %s of cluster %s (expected %s of %s)"
-                  .formatted(
-                      self.getNode(), self.getCluster(), request.getNode(), request.getCluster())));
-      return;
-    }
-    Supplier<Optional<ReadIndexReply>> current = readIndexResponder;
-    Optional<ReadIndexReply> response = current == null ? Optional.empty() : current.get();
-    if (response.isEmpty()) {
-      reply.onError(failure(Status.UNAVAILABLE, "member " + self.getNode() + " is starting"));
-      return;
-    }
-    reply.onNext(response.get());
-    reply.onCompleted();
   }
 
   private void openCheckpoint(OpenCheckpoint request, StreamObserver<Checkpoint> reply) {

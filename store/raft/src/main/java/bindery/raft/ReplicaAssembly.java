@@ -280,7 +280,8 @@ public final class ReplicaAssembly {
             new MemberChangeExecutor(
                 ratis, admission, heartbeats, leadershipTransfer, security, node));
     changes = new MemberChangeRouter(ratis, peers, admission, membership);
-    service.serve(proposer, membership, readIndexResponder, connectivity);
+    service.serve(proposer, membership, connectivity);
+    service.readIndexes().serve(readIndexResponder);
   }
 
   /** Creates a verified checkpoint, and remembers any damage that this finds. */

@@ -53,6 +53,8 @@ public final class FakeNameResolver extends NameResolverProvider implements Auto
   @Override
   public NameResolver newNameResolver(URI target, NameResolver.Args arguments) {
     return new NameResolver() {
+      private Runnable resolve = () -> {};
+
       @Override
       public String getServiceAuthority() {
         return "host";
@@ -60,10 +62,18 @@ public final class FakeNameResolver extends NameResolverProvider implements Auto
 
       @Override
       public void start(Listener2 listener) {
-        listener.onResult(
-            ResolutionResult.newBuilder()
-                .setAddressesOrError(StatusOr.fromValue(addresses))
-                .build());
+        resolve =
+            () ->
+                listener.onResult(
+                    ResolutionResult.newBuilder()
+                        .setAddressesOrError(StatusOr.fromValue(addresses))
+                        .build());
+        resolve.run();
+      }
+
+      @Override
+      public void refresh() {
+        resolve.run();
       }
 
       @Override

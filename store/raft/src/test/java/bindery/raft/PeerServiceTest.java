@@ -3,14 +3,18 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.Progress;
+import bindery.peer.v1.ReadIndexReply;
+import bindery.peer.v1.ReadIndexRequest;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerClient;
+import bindery.raft.peer.PeerMethods;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.peer.RevertDetector;
 import bindery.raft.storage.CheckpointProvider;
@@ -27,11 +31,18 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -46,6 +57,8 @@ final class PeerServiceTest {
 
   private final Semaphore started = new Semaphore(0);
   private final Semaphore allowed = new Semaphore(0);
+  private final Set<String> members = new CopyOnWriteArraySet<>(Set.of("n1", "n2"));
+  private PeerService service;
   private DataDirectory directory;
   private Server port;
 
@@ -54,9 +67,9 @@ final class PeerServiceTest {
     directory = DataDirectory.open(path, "test", "n1");
     KnownMembers known = KnownMembers.open(path);
     DirectoryGate gate = new DirectoryGate(directory.marker(), known);
-    MemberAdmission admission = new MemberAdmission(directory, known, gate, name -> true);
+    MemberAdmission admission = new MemberAdmission(directory, known, gate, members::contains);
     admission.admitIfSoleVoter(1);
-    PeerService service =
+    service =
         new PeerService(
             admission,
             new RevertDetector("n1", new StartsFile(path)),
@@ -91,6 +104,64 @@ final class PeerServiceTest {
 
   private PeerClient client() {
     return new PeerClient("127.0.0.1:" + port.getPort(), PeerSecurity.PLAINTEXT);
+  }
+
+  private static CompletableFuture<ReadIndexReply> readIndex(PeerClient client, String recipient) {
+    return client.readIndex(
+        ReadIndexRequest.newBuilder().setCluster("test").setNode(recipient).setCaller("n2").build(),
+        new TimeoutQueue(TestCluster.TIMEOUT));
+  }
+
+  private void serveTerm5() {
+    service.readIndexes().serve(() -> Optional.of(ReadIndexReply.newBuilder().setTerm(5).build()));
+  }
+
+  private static void assertRefused(CompletableFuture<ReadIndexReply> reply, String reason) {
+    assertThat(reply)
+        .failsWithin(TestCluster.TIMEOUT)
+        .withThrowableThat()
+        .withMessageContaining(reason);
+  }
+
+  @Test
+  void readIndex_callerIsRemovedWhileItsStreamIsOpen_endsTheStream() {
+    serveTerm5();
+    try (PeerClient client = client()) {
+      assertThat(readIndex(client, "n1").join().getTerm()).isEqualTo(5);
+
+      members.remove("n2");
+
+      assertRefused(readIndex(client, "n1"), "PERMISSION_DENIED: member n1 does not list n2");
+    }
+  }
+
+  @Test
+  void readIndex_startingOrOtherRecipient_isRefusedAndTheNextIsAnswered() {
+    try (PeerClient client = client()) {
+      assertRefused(readIndex(client, "n1"), "member n1 is starting");
+      serveTerm5();
+      assertRefused(readIndex(client, "n3"), "reached node n1 of cluster test (expected n3");
+
+      assertThat(readIndex(client, "n1").join().getTerm()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void readIndex_unaryCallOfAnOlderVersion_isAnswered() {
+    serveTerm5();
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress("127.0.0.1", port.getPort()).usePlaintext().build();
+    try {
+      ReadIndexRequest request =
+          ReadIndexRequest.newBuilder().setCluster("test").setNode("n1").build();
+      assertThat(
+              ClientCalls.blockingUnaryCall(
+                      channel, PeerMethods.READ_INDEX, CallOptions.DEFAULT, request)
+                  .getTerm())
+          .isEqualTo(5);
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   // Only two can be open, so a restarted node would otherwise be refused.

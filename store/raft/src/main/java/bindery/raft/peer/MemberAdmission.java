@@ -64,7 +64,8 @@ public final class MemberAdmission implements ServerInterceptor {
   private final DirectoryGate gate;
   private final Predicate<String> isMember;
 
-  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<String> acceptedBy = new HashSet<>();
 
   private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
   private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();
@@ -108,7 +109,7 @@ public final class MemberAdmission implements ServerInterceptor {
 
   private Verdict verifyMember(Identity other) throws IOException {
     String name = other.getNode();
-    if (!isMember.test(name) && !joiningNames.contains(name)) {
+    if (!isMemberOrJoining(name)) {
       return Verdict.NOT_A_MEMBER;
     }
     Bytes directoryId = Bytes.of(other.getFolder().toByteArray());
@@ -125,6 +126,10 @@ public final class MemberAdmission implements ServerInterceptor {
           name);
     }
     return Verdict.OTHER_FOLDER;
+  }
+
+  boolean isMemberOrJoining(String name) {
+    return isMember.test(name) || joiningNames.contains(name);
   }
 
   /** Treats the name as a member's while this node, as leader, adds it. */

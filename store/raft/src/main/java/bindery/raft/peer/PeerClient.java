@@ -1,5 +1,6 @@
 package bindery.raft.peer;
 
+import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
@@ -63,6 +64,7 @@ public final class PeerClient implements AutoCloseable {
       30; // consecutive heartbeat timeouts while connecting
 
   private final ManagedChannel channel;
+  private final ReadIndexSender readIndexes;
   private final Duration heartbeatInterval;
   private final AtomicInteger connectedTimeouts = new AtomicInteger();
   private final AtomicInteger connectingTimeouts = new AtomicInteger();
@@ -95,6 +97,7 @@ public final class PeerClient implements AutoCloseable {
             .proxyDetector(target -> null)
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
             .build();
+    readIndexes = new ReadIndexSender(channel);
   }
 
   public boolean isConnected() {
@@ -131,6 +134,7 @@ public final class PeerClient implements AutoCloseable {
             ? connectedTimeouts.incrementAndGet() % CONNECTED_TIMEOUTS_MAX == 0
             : connectingTimeouts.incrementAndGet() % CONNECTING_TIMEOUTS_MAX == 0)) {
       channel.enterIdle();
+      readIndexes.reset();
       cancelUnansweredProposals();
     }
   }
@@ -161,10 +165,22 @@ public final class PeerClient implements AutoCloseable {
     return unary(PeerMethods.LAST_QUERIES, LastQueriesRequest.getDefaultInstance(), timeout);
   }
 
-  /** Completes on a network thread, which saves queries a handoff. Callbacks must not block. */
-  public CompletableFuture<ReadIndexReply> readIndex(ReadIndexRequest request, Duration timeout) {
-    return unary(
-        PeerMethods.READ_INDEX, request, withDeadline(timeout).withExecutor(Runnable::run));
+  /**
+   * Requests the member's term and commit index. Completes on a network thread, which saves queries
+   * a handoff, so callbacks must not block.
+   *
+   * @param timeouts fails the request if no reply comes
+   */
+  public CompletableFuture<ReadIndexReply> readIndex(
+      ReadIndexRequest request, TimeoutQueue timeouts) {
+    return readIndexes.send(
+        request,
+        timeouts,
+        () ->
+            unary(
+                PeerMethods.READ_INDEX,
+                request,
+                withDeadline(timeouts.timeout()).withExecutor(Runnable::run)));
   }
 
   /**

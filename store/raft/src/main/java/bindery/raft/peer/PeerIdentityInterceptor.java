@@ -3,6 +3,7 @@ package bindery.raft.peer;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.InviteRequest;
 import bindery.peer.v1.OpenCheckpoint;
+import bindery.peer.v1.ReadIndexRequest;
 import bindery.peer.v1.ReconfigureRequest;
 import bindery.raft.model.PeerTls;
 import java.security.cert.CertificateException;
@@ -82,6 +83,8 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
       return Optional.of(change.getIdentity().getNode());
     } else if (message instanceof InviteRequest invitation) {
       return Optional.of(invitation.getIdentity().getNode());
+    } else if (message instanceof ReadIndexRequest read && !read.getCaller().isEmpty()) {
+      return Optional.of(read.getCaller());
     }
     return RequestFilter.raftHeaderOf(message).map(raft -> raft.getRequestorId().toStringUtf8());
   }

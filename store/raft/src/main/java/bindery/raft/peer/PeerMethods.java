@@ -40,6 +40,12 @@ public final class PeerMethods {
       method("Propose", MethodType.BIDI_STREAMING, ProposeRequest.parser(), ProposeReply.parser());
   public static final MethodDescriptor<ReadIndexRequest, ReadIndexReply> READ_INDEX =
       method("ReadIndex", MethodType.UNARY, ReadIndexRequest.parser(), ReadIndexReply.parser());
+  public static final MethodDescriptor<ReadIndexRequest, ReadIndexReply> READ_INDEX_STREAM =
+      method(
+          "ReadIndexStream",
+          MethodType.BIDI_STREAMING,
+          ReadIndexRequest.parser(),
+          ReadIndexReply.parser());
   public static final MethodDescriptor<OpenCheckpoint, Checkpoint> OPEN_CHECKPOINT =
       method("OpenCheckpoint", MethodType.UNARY, OpenCheckpoint.parser(), Checkpoint.parser());
   public static final MethodDescriptor<FetchChunk, Chunk> FETCH_CHUNK =

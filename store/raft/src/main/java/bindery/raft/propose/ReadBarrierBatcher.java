@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.TimeoutQueue;
 import bindery.store.ReadPoint;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
@@ -7,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -15,16 +15,19 @@ import org.jspecify.annotations.Nullable;
  * Coalesces concurrent read barriers into rounds, with at most one round in flight. A caller always
  * joins the next round, because the one in flight may predate a write that the caller must see.
  *
- * <p>Callers complete in call order, and waiting uses no thread. Thread-safe.
+ * <p>Callers complete in call order, on the thread that ends their round. Waiting uses no thread.
+ * Thread-safe.
  */
 final class ReadBarrierBatcher {
   private final Supplier<CompletableFuture<ReadPoint>> round;
-  private final Duration timeout;
-  private final Executor callbackExecutor;
+  private final TimeoutQueue timeouts;
+  private final Executor executor;
 
-  @GuardedBy("this") private List<CompletableFuture<ReadPoint>> next = new ArrayList<>();
+  @GuardedBy("this")
+  private List<CompletableFuture<ReadPoint>> next = new ArrayList<>();
 
-  @GuardedBy("this") private boolean inFlight;
+  @GuardedBy("this")
+  private boolean inFlight;
 
   private volatile @Nullable ReadPoint last;
 
@@ -33,13 +36,13 @@ final class ReadBarrierBatcher {
    *
    * @param round starts one round, which is abandoned after {@code timeout}
    * @param timeout a caller's longest wait, for the previous round and its own together
-   * @param callbackExecutor runs the callers' callbacks
+   * @param executor starts the round that follows one that needed no waiting
    */
   ReadBarrierBatcher(
-      Supplier<CompletableFuture<ReadPoint>> round, Duration timeout, Executor callbackExecutor) {
+      Supplier<CompletableFuture<ReadPoint>> round, Duration timeout, Executor executor) {
     this.round = round;
-    this.timeout = timeout;
-    this.callbackExecutor = callbackExecutor;
+    timeouts = new TimeoutQueue(timeout);
+    this.executor = executor;
   }
 
   /** Returns the result of the next round; fails with that round's error, or a timeout. */
@@ -49,8 +52,9 @@ final class ReadBarrierBatcher {
     synchronized (this) {
       next.add(result);
     }
+    timeouts.add(result);
     sendNext();
-    return result.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    return result;
   }
 
   private void sendNext() {
@@ -63,11 +67,17 @@ final class ReadBarrierBatcher {
       next = new ArrayList<>();
       inFlight = true;
     }
+    CompletableFuture<ReadPoint> started = startRound();
+    timeouts.add(started);
+    // A single node's rounds end at once. Under load, this thread would otherwise recurse forever.
+    Executor nextRound = started.isDone() ? executor : Runnable::run;
     var unused =
-        startRound()
-            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .whenCompleteAsync(
-                (point, failure) -> onRoundCompleted(callers, point, failure), callbackExecutor);
+        started.whenComplete(
+            (point, failure) -> {
+              if (onRoundCompleted(callers, point, failure)) {
+                nextRound.execute(this::sendNext);
+              }
+            });
   }
 
   private CompletableFuture<ReadPoint> startRound() {
@@ -78,12 +88,15 @@ final class ReadBarrierBatcher {
     }
   }
 
-  private void onRoundCompleted(
+  /** Completes the callers, and returns whether others were waiting for the next round. */
+  private boolean onRoundCompleted(
       List<CompletableFuture<ReadPoint>> callers,
       @Nullable ReadPoint point,
       @Nullable Throwable failure) {
+    boolean hasNext;
     synchronized (this) {
       inFlight = false;
+      hasNext = !next.isEmpty();
       last = point == null ? last : point;
     }
     if (failure != null) {
@@ -91,7 +104,7 @@ final class ReadBarrierBatcher {
     } else {
       callers.forEach(caller -> caller.complete(point));
     }
-    sendNext();
+    return hasNext;
   }
 
   @Nullable ReadPoint last() {

@@ -84,14 +84,19 @@ public final class ReadBarriers {
   }
 
   public CompletableFuture<ReadPoint> barrier() {
-    return run(plain);
+    return run(plain, callbackExecutor);
+  }
+
+  /** Like {@link #barrier}, but may complete on a network thread, which saves a handoff. */
+  public CompletableFuture<ReadPoint> directBarrier() {
+    return run(plain, Runnable::run);
   }
 
   public CompletableFuture<ReadPoint> loggedBarrier() {
-    return run(logged);
+    return run(logged, callbackExecutor);
   }
 
-  private CompletableFuture<ReadPoint> run(ReadBarrierBatcher batcher) {
+  private CompletableFuture<ReadPoint> run(ReadBarrierBatcher batcher, Executor completer) {
     long deadlineNanos = nanoTime.getAsLong() + timeout.toNanos();
     CompletableFuture<ReadPoint> applied =
         batcher.join().thenCompose(point -> awaitApplied(point, deadlineNanos));
@@ -105,7 +110,7 @@ public final class ReadBarriers {
                 result.complete(point);
               }
             },
-            callbackExecutor);
+            completer);
     return result;
   }
 
@@ -167,10 +172,15 @@ public final class ReadBarriers {
 
   private CompletableFuture<ReadPoint> awaitApplied(ReadPoint point, long deadlineNanos) {
     CompletableFuture<Void> applied = waiters.await(point.revision());
+    if (applied.isDone()) {
+      last.accumulateAndGet(point, ReadBarriers::newer);
+      return CompletableFuture.completedFuture(point);
+    }
+    // The callers' callbacks must not delay the apply thread.
     return applied
         .copy()
         .orTimeout(deadlineNanos - nanoTime.getAsLong(), TimeUnit.NANOSECONDS)
-        .handle(
+        .handleAsync(
             (done, failure) -> {
               if (failure != null) {
                 waiters.remove(point.revision(), applied);
@@ -178,7 +188,8 @@ public final class ReadBarriers {
               }
               last.accumulateAndGet(point, ReadBarriers::newer);
               return point;
-            });
+            },
+            callbackExecutor);
   }
 
   private ProposalException behindException(ReadPoint point) {

@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.peer.v1.ReadIndexRequest;
@@ -35,7 +36,7 @@ public final class ReadIndex {
   private final Supplier<Optional<ReadIndexReply>> localResponder;
   private final Leadership leadership;
   private final Peers peers;
-  private final Duration timeout;
+  private final TimeoutQueue timeouts;
 
   public ReadIndex(
       Identity self,
@@ -47,7 +48,7 @@ public final class ReadIndex {
     this.localResponder = localResponder;
     this.leadership = leadership;
     this.peers = peers;
-    this.timeout = timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX;
+    timeouts = new TimeoutQueue(timeout.compareTo(TIMEOUT_MAX) < 0 ? timeout : TIMEOUT_MAX);
   }
 
   /** Returns the leader's confirmed reply, or fails within {@link #TIMEOUT_MAX}. */
@@ -63,7 +64,7 @@ public final class ReadIndex {
         (name, client) -> {
           var unused =
               client
-                  .readIndex(requestFor(name), timeout)
+                  .readIndex(requestFor(name), timeouts)
                   .whenComplete(
                       (reply, failure) -> {
                         if (failure == null) {
@@ -77,7 +78,11 @@ public final class ReadIndex {
   }
 
   private ReadIndexRequest requestFor(String node) {
-    return ReadIndexRequest.newBuilder().setCluster(self.getCluster()).setNode(node).build();
+    return ReadIndexRequest.newBuilder()
+        .setCluster(self.getCluster())
+        .setNode(node)
+        .setCaller(self.getNode())
+        .build();
   }
 
   private List<String> membersToQuery(boolean isLeader) {

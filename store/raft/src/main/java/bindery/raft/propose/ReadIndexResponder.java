@@ -16,7 +16,10 @@ import org.apache.ratis.server.RaftConfiguration;
 /**
  * Builds this node's reply to a {@link ReadIndex} request. The reply has the term and, on a leader
  * that knows the time, the commit index, the voters and the cluster time. A leader also pushes its
- * commit index to the followers, since the requester waits to apply it. Thread-safe.
+ * commit index to the followers, since the requester waits to apply it.
+ *
+ * <p>Thread-safe. Runs on network threads, so it takes neither the lock of the Ratis server nor
+ * that of its log, which are held during disk writes.
  */
 public final class ReadIndexResponder implements Supplier<Optional<ReadIndexReply>> {
   private final RatisServer ratis;

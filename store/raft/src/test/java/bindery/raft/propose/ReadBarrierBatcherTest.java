@@ -96,6 +96,27 @@ final class ReadBarrierBatcherTest {
     assertThat(batcher.join().join().revision()).isEqualTo(7);
   }
 
+  // A single node's rounds end at once, and under load another caller is always waiting.
+  @Test
+  void join_roundsEndAtOnce_leavesTheNextToTheExecutor() {
+    List<Runnable> queued = new ArrayList<>();
+    List<ReadBarrierBatcher> batcher = new ArrayList<>();
+    batcher.add(
+        new ReadBarrierBatcher(
+            () -> {
+              sent.add(batcher.get(0).join());
+              return CompletableFuture.completedFuture(point(sent.size()));
+            },
+            LONG,
+            queued::add));
+
+    assertThat(batcher.get(0).join()).isCompletedWithValue(point(1));
+    assertThat(sent).singleElement().matches(waiting -> !waiting.isDone());
+    queued.get(0).run();
+
+    assertThat(sent.get(0)).isCompletedWithValue(point(2));
+  }
+
   // Its callers have timed out, and new ones must not queue behind it.
   @Test
   void join_roundHangs_isAbandoned() {
