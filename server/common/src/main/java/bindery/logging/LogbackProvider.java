@@ -10,6 +10,7 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.CoreConstants;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,9 +23,11 @@ import org.slf4j.LoggerFactory;
  * -Dlogback.configurationFile} takes precedence.
  */
 public final class LogbackProvider extends LogbackServiceProvider {
+  static final String TIME_PATTERN = "yyyy-MM-dd'T'HH:mm:ss.SSSX";
+
   // One line per event. Untrusted text is escaped so it cannot add lines or control the terminal.
   private static final String PATTERN =
-      "%d{yyyy-MM-dd'T'HH:mm:ss.SSSX,UTC} %-5level %logger{0} - %visible%n%fault{short}";
+      "%d{" + TIME_PATTERN + ",UTC} %-5level %logger{0} - %visible%n%fault{short}";
 
   private static final Map<String, Level> LEVELS =
       Map.ofEntries(
@@ -49,6 +52,8 @@ public final class LogbackProvider extends LogbackServiceProvider {
           // Warns on a host that has only a loopback interface.
           Map.entry("io.netty.util.internal.MacAddressUtil", Level.ERROR));
 
+  private static volatile @Nullable ConsoleAppender<ILoggingEvent> builtInAppender;
+
   /**
    * Makes SLF4J use this provider. Call it before starting a second thread: a logger obtained while
    * another thread initializes logging may stay silent permanently.
@@ -70,13 +75,22 @@ public final class LogbackProvider extends LogbackServiceProvider {
     } else if (getLoggerFactory() instanceof LoggerContext context) {
       context.setName(CoreConstants.DEFAULT_CONTEXT_NAME);
       context.setMDCAdapter(getMDCAdapter());
-      configure(context);
+      builtInAppender = configure(context);
       context.start();
     }
   }
 
+  /** Returns whether neither a user's file nor another format has replaced the text format. */
+  static boolean usesBuiltInTextFormat() {
+    ConsoleAppender<ILoggingEvent> appender = builtInAppender;
+    return appender != null
+        && appender.getEncoder() instanceof LayoutWrappingEncoder<ILoggingEvent> encoder
+        && encoder.getLayout() instanceof LazyPatternLayout;
+  }
+
   /** Sends events to standard error; standard output is reserved for command output. */
-  static void configure(LoggerContext context) {
+  @CanIgnoreReturnValue
+  static ConsoleAppender<ILoggingEvent> configure(LoggerContext context) {
     LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
     encoder.setContext(context);
     encoder.setLayout(new LazyPatternLayout(context));
@@ -89,11 +103,13 @@ public final class LogbackProvider extends LogbackServiceProvider {
     appender.start();
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
+    return appender;
   }
 
   /** Formats events as text. Parses the pattern lazily, because most commands log nothing. */
   private static final class LazyPatternLayout extends LayoutBase<ILoggingEvent> {
-    @GuardedBy("this") private @Nullable PatternLayout layout;
+    @GuardedBy("this")
+    private @Nullable PatternLayout layout;
 
     LazyPatternLayout(LoggerContext context) {
       setContext(context);

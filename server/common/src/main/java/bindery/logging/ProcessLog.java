@@ -110,7 +110,11 @@ public final class ProcessLog {
     return QUEUE.droppedOthers();
   }
 
-  private static void emit(byte[] text, Level level, boolean isQuery) {
+  static boolean isQueued() {
+    return isQueued;
+  }
+
+  static void emit(byte[] text, Level level, boolean isQuery) {
     byte[] marked = isJournal ? JournalPriority.mark(text, level) : text;
     if (isQueued) {
       QUEUE.add(marked, isQuery);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.encoder.JsonEncoder;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.ConsoleAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,6 +35,16 @@ final class LogbackProviderTest {
 
     assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")).isNotNull();
     assertThat(context.getLogger("bindery.kea").getLevel()).isEqualTo(Level.INFO);
+  }
+
+  @Test
+  void usesBuiltInTextFormat_encoderIsReplaced_isFalse() {
+    var root = initialized().getLogger(Logger.ROOT_LOGGER_NAME);
+    assertThat(LogbackProvider.usesBuiltInTextFormat()).isTrue();
+
+    ((ConsoleAppender<ILoggingEvent>) root.getAppender("stderr")).setEncoder(new JsonEncoder());
+
+    assertThat(LogbackProvider.usesBuiltInTextFormat()).isFalse();
   }
 
   @Test

@@ -53,6 +53,21 @@ final class TextLogTest {
   }
 
   @Test
+  void queryLog_ownFormatting_equalsLogbacks() {
+    Logger audit = context.getLogger("bindery.audit");
+    var appender =
+        (ConsoleAppender<ILoggingEvent>)
+            context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr");
+    for (long millis : List.of(1_767_225_600_000L, 1_767_225_600_000L, 1_767_225_600_007L)) {
+      String message = "event=query {} büro " + HOSTILE;
+      LoggingEvent event = new LoggingEvent("somewhere", audit, Level.INFO, message, null, null);
+      event.setTimeStamp(millis);
+
+      assertThat(QueryLog.format(millis, message)).isEqualTo(appender.getEncoder().encode(event));
+    }
+  }
+
+  @Test
   void exception_withHostileText_addsNoLinesToTheTrace() {
     IOException throwable =
         new IOException(HOSTILE, new IllegalStateException(HOSTILE, new IOException()));

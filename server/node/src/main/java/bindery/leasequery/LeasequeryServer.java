@@ -121,6 +121,7 @@ public final class LeasequeryServer implements AutoCloseable {
       Optional<LeasequeryTls> tlsConnections,
       ReadBarrier barrier,
       Supplier<StoreView> views,
+      Supplier<StoreView> cacheOnlyViews,
       ChangeSource changes,
       Consumer<StoreException> onStoreFailure,
       LongSupplier connectionNanos) {
@@ -172,7 +173,14 @@ public final class LeasequeryServer implements AutoCloseable {
                         System::nanoTime)));
     serverContext =
         new ServerContext(
-            limits, answers, scanExecutor, stats, admission, logLimiter, connectionNanos);
+            limits,
+            answers,
+            cacheOnlyViews,
+            scanExecutor,
+            stats,
+            admission,
+            logLimiter,
+            connectionNanos);
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             EVENT_LOOP_THREADS,
@@ -191,6 +199,7 @@ public final class LeasequeryServer implements AutoCloseable {
    * @param barrier called after each valid query has arrived; queries that arrive together share a
    *     call
    * @param views pins a store snapshot; the server closes all of them before {@link #close} returns
+   * @param cacheOnlyViews likewise, but for event loops; see {@code BindingStore.cacheOnlyView}
    * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
    *     has ended with QueryTerminated
    * @throws IOException if the Java runtime does not support TLS
@@ -201,11 +210,20 @@ public final class LeasequeryServer implements AutoCloseable {
       CompletionStage<?> replayed,
       ReadBarrier barrier,
       Supplier<StoreView> views,
+      Supplier<StoreView> cacheOnlyViews,
       ChangeSource changes,
       Consumer<StoreException> onStoreFailure)
       throws IOException {
     return start(
-        ports, options, replayed, barrier, views, changes, onStoreFailure, System::nanoTime);
+        ports,
+        options,
+        replayed,
+        barrier,
+        views,
+        cacheOnlyViews,
+        changes,
+        onStoreFailure,
+        System::nanoTime);
   }
 
   /** Starts a server whose connections measure their timeouts with the given clock. */
@@ -215,6 +233,7 @@ public final class LeasequeryServer implements AutoCloseable {
       CompletionStage<?> replayed,
       ReadBarrier barrier,
       Supplier<StoreView> views,
+      Supplier<StoreView> cacheOnlyViews,
       ChangeSource changes,
       Consumer<StoreException> onStoreFailure,
       LongSupplier connectionNanos)
@@ -230,6 +249,7 @@ public final class LeasequeryServer implements AutoCloseable {
             tlsConnections,
             barrier,
             views,
+            cacheOnlyViews,
             changes,
             onStoreFailure,
             connectionNanos);

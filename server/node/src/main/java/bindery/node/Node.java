@@ -236,6 +236,7 @@ public final class Node implements AutoCloseable {
                 replica.replayed(),
                 new ReplicaReadBarrier(replica),
                 replica::trustedView,
+                replica::trustedCacheOnlyView,
                 replica.store(),
                 replica::reportCorruption));
     leasequeryServer = leasequery;

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 record ReplicaReadBarrier(Replica replica) implements ReadBarrier {
   @Override
   public CompletionStage<ReadPoint> barrier() {
-    return replica.barrier().exceptionally(ReplicaReadBarrier::translateFailure);
+    return replica.directBarrier().exceptionally(ReplicaReadBarrier::translateFailure);
   }
 
   @Override

@@ -137,17 +137,28 @@ public final class Answer implements AutoCloseable {
         writeRows(page, cursor);
       }
     } catch (StoreException e) {
+      rethrowIfCacheOnly(view, e);
       LOG.error(
           "event=store_fault cannot read the store; terminating a leasequery answer; check the disk",
           e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
+      rethrowIfCacheOnly(view, e);
       LOG.error(
           "event=answer_fault internal error; terminating a leasequery answer; report a bug", e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;
+  }
+
+  /**
+   * Leaves any failure of a cache-only view to {@link CachedAnswers}, which has the query repeated.
+   */
+  static void rethrowIfCacheOnly(@Nullable StoreView view, RuntimeException failure) {
+    if (view != null && view.isCacheOnly()) {
+      throw failure;
+    }
   }
 
   private void writeRows(byte[] page, BindingCursor rows) {

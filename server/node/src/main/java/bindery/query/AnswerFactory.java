@@ -173,7 +173,13 @@ public final class AnswerFactory {
    * Blocks on the store.
    */
   public Answer start(LeaseQuery query, QueryScope scope, ReadPoint point) {
+    return start(views, query, scope, point);
+  }
+
+  /** Starts an answer on a view from the given supplier. */
+  Answer start(Supplier<StoreView> source, LeaseQuery query, QueryScope scope, ReadPoint point) {
     return start(
+        source,
         query,
         scope,
         point,
@@ -193,6 +199,7 @@ public final class AnswerFactory {
         serverId()
             .orElseThrow(() -> new IllegalStateException("the cluster's DUID is not loaded yet"));
     return start(
+        views,
         LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid)),
         QueryScope.ALL,
         new ReadPoint(0, 0, nanoClock.getAsLong()),
@@ -203,6 +210,7 @@ public final class AnswerFactory {
   }
 
   private Answer start(
+      Supplier<StoreView> source,
       LeaseQuery query,
       QueryScope scope,
       ReadPoint point,
@@ -212,7 +220,7 @@ public final class AnswerFactory {
     BindingCursor cursor = null;
     boolean isOwnedByAnswer = false;
     try {
-      view = views.get();
+      view = source.get();
       AnswerClock clock =
           new AnswerClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
       clock.setReadTimeOf(view);
@@ -224,6 +232,7 @@ public final class AnswerFactory {
       isOwnedByAnswer = true;
       return started;
     } catch (RuntimeException e) {
+      Answer.rethrowIfCacheOnly(view, e);
       return failed(query, e, onFailure);
     } finally {
       if (!isOwnedByAnswer) {

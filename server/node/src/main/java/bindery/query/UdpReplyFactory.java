@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiFunction;
 
 /**
  * Builds the reply to a UDP leasequery (RFC 5007 4.4.1): a single message about at most one client
@@ -51,7 +52,18 @@ public final class UdpReplyFactory {
    */
   public UdpReply answer(
       LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
-    try (Answer answer = answers.start(query, scope, point)) {
+    return answer(
+        query, scope, (asked, allowed) -> answers.start(asked, allowed, point), page, maxSize);
+  }
+
+  /** Builds the reply from the answers that {@code start} creates. */
+  UdpReply answer(
+      LeaseQuery query,
+      QueryScope scope,
+      BiFunction<LeaseQuery, QueryScope, Answer> start,
+      byte[] page,
+      int maxSize) {
+    try (Answer answer = start.apply(query, scope)) {
       ClientLinks links = links(query, answer);
       Optional<Link> nearestLink = Optional.empty();
       if (links.hasMultiple() && query.linkAddress().isUnspecified()) {
@@ -62,11 +74,11 @@ public final class UdpReplyFactory {
       }
       if (nearestLink.isPresent()) {
         return answer(
-            query, scope.restrictToLink(nearestLink.get().getName()), point, page, maxSize);
+            query, scope.restrictToLink(nearestLink.get().getName()), start, page, maxSize);
       }
       return asSingleMessage(answer, query, page)
           .filter(reply -> reply.message().length <= maxSize)
-          .orElseGet(() -> shrinkOrRefuse(query, scope, point, page, maxSize));
+          .orElseGet(() -> shrinkOrRefuse(query, scope, start, page, maxSize));
     }
   }
 
@@ -104,9 +116,13 @@ public final class UdpReplyFactory {
   }
 
   private UdpReply shrinkOrRefuse(
-      LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
+      LeaseQuery query,
+      QueryScope scope,
+      BiFunction<LeaseQuery, QueryScope, Answer> start,
+      byte[] page,
+      int maxSize) {
     return query.wantsRelayData()
-        ? answer(query.withoutRelayData(), scope, point, page, maxSize)
+        ? answer(query.withoutRelayData(), scope, start, page, maxSize)
         : requireTcp(query, "the binding is too large for a datagram", page);
   }
 

@@ -14,6 +14,7 @@ import bindery.query.ReadBarrier;
 import bindery.query.ReadMode;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
+import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -31,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a leasequery server on loopback for tests. Change its fields before starting it. */
@@ -54,21 +56,24 @@ final class LeasequeryFixture implements AutoCloseable {
   // firstBarrier is used until the server listens, barrier for every query.
   ActiveQueryOptions active = ActiveQueryOptions.OFF;
   ChangeSource changes;
+  Supplier<StoreView> views;
+  Supplier<StoreView> cacheOnlyViews;
   CompletionStage<?> replayed = CompletableFuture.completedStage(true);
   ReadBarrier firstBarrier;
   volatile ReadBarrier barrier;
 
   final Queue<StoreException> storeFailures = new ConcurrentLinkedQueue<>();
 
-  private final QueryStoreFixture store;
   private final AtomicInteger barrierCount = new AtomicInteger();
   private final AtomicLong stoppedNanos = new AtomicLong(System.nanoTime());
   private LongSupplier nanos = System::nanoTime;
   private volatile @Nullable LeasequeryServer server;
 
   LeasequeryFixture(QueryStoreFixture store) {
-    this.store = store;
+
     changes = store.changes();
+    views = store::view;
+    cacheOnlyViews = store::cacheOnlyView;
     firstBarrier = store::barrier;
     barrier = store::barrier;
   }
@@ -136,7 +141,8 @@ final class LeasequeryFixture implements AutoCloseable {
             options,
             replayed,
             this::barrier,
-            store::view,
+            views,
+            cacheOnlyViews,
             changes,
             storeFailures::add,
             nanos);

@@ -28,6 +28,7 @@ import bindery.query.ReadGate;
 import bindery.query.ReadMode;
 import bindery.query.WithheldReason;
 import bindery.store.ReadPoint;
+import bindery.store.model.SlowReadException;
 import bindery.wire.Incoming;
 import bindery.wire.Status;
 import bindery.wire.StatusCode;
@@ -39,7 +40,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
@@ -272,7 +272,7 @@ final class ScanExecutorTest {
     channel.runPendingTasks();
     assertThat(listener.outcome).isNotDone();
     assertThat(stats.answers.size()).isEqualTo(1);
-    pump.admit(new ReadPoint(0, 0, 0), new ArrayList<>());
+    assertThat(pump.admit(new ReadPoint(0, 0, 0))).isFalse();
     channel.runPendingTasks();
 
     assertThat(listener.outcome.join()).isEqualTo(QueryOutcome.CUT_OFF);
@@ -291,6 +291,9 @@ final class ScanExecutorTest {
         new ServerContext(
             limits,
             answers,
+            () -> {
+              throw new SlowReadException("nothing is cached");
+            },
             scanExecutor,
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),

@@ -397,6 +397,10 @@ public final class QueryStoreFixture implements AutoCloseable {
     return this;
   }
 
+  public StoreView cacheOnlyView() {
+    return store.cacheOnlyView();
+  }
+
   public StoreView view() {
     return store.view();
   }

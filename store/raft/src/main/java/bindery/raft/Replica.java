@@ -126,6 +126,12 @@ public final class Replica implements AutoCloseable {
     return parts.store.view();
   }
 
+  /** Like {@link #trustedView}, but see {@code BindingStore.cacheOnlyView}. */
+  public StoreView trustedCacheOnlyView() {
+    parts.storeHealth.checkContent();
+    return parts.store.cacheOnlyView();
+  }
+
   /** Returns when the store was last replaced because of damage, in seconds since 1970; or 0. */
   public long lastRepairSeconds() {
     return parts.lastRepairSeconds;
@@ -173,6 +179,14 @@ public final class Replica implements AutoCloseable {
    */
   public CompletableFuture<ReadPoint> barrier() {
     return parts.barriers.barrier();
+  }
+
+  /**
+   * Like {@link #barrier}, but may complete on a network thread, which saves a query a handoff.
+   * Callbacks must not even read the store.
+   */
+  public CompletableFuture<ReadPoint> directBarrier() {
+    return parts.barriers.directBarrier();
   }
 
   /**

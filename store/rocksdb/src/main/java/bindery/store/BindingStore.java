@@ -10,6 +10,7 @@ import bindery.store.model.EntryLimits;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RocksDbOptions;
 import bindery.store.rocks.RowBatch;
@@ -73,13 +74,17 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private volatile boolean closed;
   private final LogEntryApplier applier;
 
-  @GuardedBy("writeLock") private RowBatch batch;
+  @GuardedBy("writeLock")
+  private RowBatch batch;
 
-  @GuardedBy("writeLock") private AppliedIndex written;
+  @GuardedBy("writeLock")
+  private AppliedIndex written;
 
-  @GuardedBy("writeLock") private @Nullable Throwable failure;
+  @GuardedBy("writeLock")
+  private @Nullable Throwable failure;
 
-  @GuardedBy("writeLock") private final List<ChangeListener> listeners = new ArrayList<>();
+  @GuardedBy("writeLock")
+  private final List<ChangeListener> listeners = new ArrayList<>();
 
   private BindingStore(
       Path directory,
@@ -243,7 +248,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
+  @GuardedBy("writeLock")
+  private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
     if (!listeners.isEmpty()) {
       long time = result.getClusterTimeMillis();
       List<BindingChange> changes = database.changeCollector().drain(DhcpTime.ofUnixMillis(time));
@@ -283,7 +289,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void write(RocksDbHandle database, AppliedIndex position) {
+  @GuardedBy("writeLock")
+  private void write(RocksDbHandle database, AppliedIndex position) {
     batch.put(ColumnFamily.META, MetaKey.APPLIED.toBytes(), MetaRowCodec.encodeApplied(position));
     database.write(batch);
     written = position;
@@ -298,7 +305,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void checkWritable() {
+  @GuardedBy("writeLock")
+  private void checkWritable() {
     if (closed) {
       throw new IllegalStateException("the store in " + directory + " is closed");
     }
@@ -375,6 +383,15 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
    */
   public StoreView view() {
     return new StoreView(acquire());
+  }
+
+  /**
+   * Opens a view for a thread that must not wait for the disk. It reads only the memtables and the
+   * block cache, and each cursor returns only a few rows. Beyond that, this method and the view
+   * throw {@code SlowReadException}.
+   */
+  public StoreView cacheOnlyView() {
+    return new StoreView(new PinnedSnapshot(acquire(), /* isCacheOnly= */ true));
   }
 
   private RocksDbHandle acquire() {
@@ -503,7 +520,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock") private void flushAndRelease() {
+  @GuardedBy("writeLock")
+  private void flushAndRelease() {
     try {
       if (failure == null) {
         flush();

@@ -81,10 +81,15 @@ public final class StoreView implements AutoCloseable {
 
   /** Takes ownership of a database reference that the caller acquired. */
   public StoreView(RocksDbHandle database) {
-    pinned = new PinnedSnapshot(database);
+    this(new PinnedSnapshot(database, /* isCacheOnly= */ false));
+  }
+
+  /** Takes ownership of a snapshot reference. */
+  StoreView(PinnedSnapshot pinned) {
+    this.pinned = pinned;
     reader = pinned.reader();
     try {
-      metadata = SnapshotMetadata.of(database, pinned);
+      metadata = SnapshotMetadata.of(reader.database(), pinned);
       applied = metadata.applied;
       time = metadata.time;
     } catch (RuntimeException e) {
@@ -505,6 +510,16 @@ public final class StoreView implements AutoCloseable {
   public synchronized Optional<UnchangedDetector> unchangedDetector(
       String source, String feeder, long session) {
     return UnchangedDetector.open(checkOpen(), time, source, feeder, session);
+  }
+
+  /** Returns whether this view comes from {@link BindingStore#cacheOnlyView}. */
+  public boolean isCacheOnly() {
+    return pinned.isCacheOnly();
+  }
+
+  /** Opens another view of the same snapshot, with its own read time. The caller closes it. */
+  public StoreView duplicate() {
+    return new StoreView(pin());
   }
 
   /** Takes another reference to the snapshot, which the caller must release. */

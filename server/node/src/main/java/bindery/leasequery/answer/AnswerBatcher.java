@@ -1,6 +1,8 @@
 package bindery.leasequery.answer;
 
 import bindery.query.AdmissionListener;
+import bindery.query.CachedAnswers;
+import bindery.query.QueryScope;
 import bindery.query.SharedBarrier;
 import bindery.store.ReadPoint;
 import bindery.wire.LeaseQuery;
@@ -12,13 +14,14 @@ import java.util.function.Supplier;
 
 /**
  * Starts the answers to the queries that one connection has read together. They share one read
- * barrier, often with earlier batches. Their first pages share one task on a scan thread and one
- * flush. A longer answer then continues on its own.
+ * barrier, often with earlier batches. The event loop answers small queries from memory if it can.
+ * The first pages of the others share one task on a scan thread and one flush. A longer answer then
+ * continues on its own.
  *
  * <p>No query waits for a batch to fill. Confined to the connection's event loop.
  */
 public final class AnswerBatcher {
-  private record Request(AnswerPump pump, LeaseQuery query) {}
+  private record Request(AnswerPump pump, LeaseQuery query, QueryScope scope) {}
 
   private final ServerContext server;
   private final Channel channel;
@@ -37,9 +40,9 @@ public final class AnswerBatcher {
   }
 
   /** Requests the query's admission as soon as the event loop has finished its current read. */
-  public void add(AnswerPump pump, LeaseQuery query) {
+  public void add(AnswerPump pump, LeaseQuery query, QueryScope scope) {
     pump.awaitAdmission();
-    received.add(new Request(pump, query));
+    received.add(new Request(pump, query, scope));
     if (received.size() == 1) {
       channel.eventLoop().execute(this::admit);
     }
@@ -71,9 +74,26 @@ public final class AnswerBatcher {
 
   private void start(List<Request> admitted, ReadPoint point) {
     List<AnswerPump> pumps = new ArrayList<>();
-    admitted.forEach(request -> request.pump().admit(point, pumps));
+    List<AnswerPump.StepResult> completed = new ArrayList<>();
+    byte[] page = server.scanExecutor().page();
+    try (CachedAnswers cached = server.cachedAnswers(point)) {
+      for (Request request : admitted) {
+        AnswerPump pump = request.pump();
+        if (pump.admit(point)) {
+          CachedAnswers.Completed answer = cached.tcpAnswer(request.query(), request.scope(), page);
+          if (answer == null) {
+            pumps.add(pump);
+          } else {
+            completed.add(pump.takeCompleted(answer, page));
+          }
+        }
+      }
+    }
     if (pumps.size() <= 1 || !trySubmit(pumps)) {
       pumps.forEach(AnswerPump::submit);
+    }
+    if (!completed.isEmpty()) {
+      write(completed);
     }
   }
 

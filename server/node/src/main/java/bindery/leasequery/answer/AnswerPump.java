@@ -7,13 +7,13 @@ import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
 import bindery.query.Answer;
+import bindery.query.CachedAnswers;
 import bindery.store.ReadPoint;
 import bindery.wire.Status;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
-import java.util.List;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,8 +80,8 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
   private Phase phase = Phase.ADMITTING;
   // True from the submission of a step until the event loop has handled its result.
   private boolean isStepping;
-  // Set only during admit, whose caller runs the first step.
-  private @Nullable List<AnswerPump> batch;
+  // True only during admit, whose caller runs the first step.
+  private boolean isAdmitting;
   private int pagesInFlight; // passed to the channel, not yet fully accepted by the socket
   // True once the last page is filled and the answer is released.
   private boolean isLastPageFilled;
@@ -145,17 +145,18 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
   /**
    * Requests a slot after the read barrier has passed.
    *
-   * @param startable gets this pump if it has a slot at once; the caller must then run its first
-   *     step
+   * @return true if the answer has a slot at once; the caller must then run its first step
    */
-  public void admit(ReadPoint readPoint, List<AnswerPump> startable) {
-    if (leaveAdmission()) {
-      point = readPoint;
-      phase = Phase.QUEUED;
-      batch = startable;
-      listener.onAdmitted(this);
-      batch = null;
+  public boolean admit(ReadPoint readPoint) {
+    if (!leaveAdmission()) {
+      return false;
     }
+    point = readPoint;
+    phase = Phase.QUEUED;
+    isAdmitting = true;
+    listener.onAdmitted(this);
+    isAdmitting = false;
+    return phase == Phase.ANSWERING;
   }
 
   /** Sends QueryTerminated, which is one short message and needs no slot. */
@@ -248,8 +249,7 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
   void submit() {
     phase = Phase.ANSWERING;
     isStepping = true;
-    if (batch != null) {
-      batch.add(this);
+    if (isAdmitting) {
       return;
     }
     try {
@@ -310,6 +310,19 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
     }
   }
 
+  /** Replaces the first step with an answer that the event loop has already written to the page. */
+  StepResult takeCompleted(CachedAnswers.Completed completed, byte[] page) {
+    answer.setCompleted(completed.answer(), completed.size());
+    ByteBuf copy = null;
+    try {
+      copy = copyOf(page, completed.size());
+      bufferedPages.incrementAndGet();
+    } catch (RuntimeException | Error e) {
+      fail(e);
+    }
+    return new StepResult(this, copy, /* isLast= */ true, /* continues= */ false);
+  }
+
   /** Fills a page on a scan thread, if allowed. The caller writes or discards the result. */
   StepResult fillNextPage(boolean mayContinue) {
     ByteBuf page = null;
@@ -325,12 +338,7 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
       }
     } catch (RuntimeException | Error e) {
       isFinished = true;
-      hasFailed = true; // even if the answer produced all its pages, the last one is lost
-      LOG.error(
-          "event=answer_failed xid={} internal error; the leasequery answer with this"
-              + " transaction ID is aborted, so the requestor must query again; report a bug",
-          transactionId(),
-          e);
+      fail(e);
     }
     if (isFinished) {
       release();
@@ -344,6 +352,15 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
     return new StepResult(this, page, isFinished, continues);
   }
 
+  private void fail(Throwable cause) {
+    hasFailed = true; // even if the answer produced all its pages, the last one is lost
+    LOG.error(
+        "event=answer_failed xid={} internal error; the leasequery answer with this"
+            + " transaction ID is aborted, so the requestor must query again; report a bug",
+        transactionId(),
+        cause);
+  }
+
   /**
    * Returns true if another page may be filled. The page with a termination status is always
    * allowed.
@@ -355,7 +372,11 @@ public final class AnswerPump implements Supplier<AnswerProgress> {
   private @Nullable ByteBuf fill() {
     byte[] page = scanExecutor.page();
     int size = answer.fill(page, point, endReason);
-    return size == 0 ? null : channel.alloc().directBuffer(size, size).writeBytes(page, 0, size);
+    return size == 0 ? null : copyOf(page, size);
+  }
+
+  private ByteBuf copyOf(byte[] page, int size) {
+    return channel.alloc().directBuffer(size, size).writeBytes(page, 0, size);
   }
 
   private void release() {

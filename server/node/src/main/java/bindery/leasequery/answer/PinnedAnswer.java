@@ -43,10 +43,20 @@ final class PinnedAnswer {
     }
     long before = current.bindings();
     int size = endReason == null ? current.fill(page) : current.terminate(page, endReason);
-    stats.bindingsSent.addAndGet(current.bindings() - before);
-    stats.bytesSent.addAndGet(size);
-    tracker.recordPage(current);
+    countPage(current, current.bindings() - before, size);
     return size;
+  }
+
+  /** Takes an answer that has already ended with one page of this size, instead of opening one. */
+  void setCompleted(Answer completed, int size) {
+    answer = completed;
+    countPage(completed, completed.bindings(), size);
+  }
+
+  private void countPage(Answer source, long bindings, int size) {
+    stats.bindingsSent.addAndGet(bindings);
+    stats.bytesSent.addAndGet(size);
+    tracker.recordPage(source);
   }
 
   void releaseIterators() {

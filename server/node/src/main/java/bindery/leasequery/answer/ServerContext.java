@@ -6,7 +6,11 @@ import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
+import bindery.query.CachedAnswers;
+import bindery.store.ReadPoint;
+import bindery.store.StoreView;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Holds the limits, services and counters that all connections of a leasequery server share.
@@ -17,6 +21,7 @@ import java.util.function.LongSupplier;
 public record ServerContext(
     LeasequeryLimits limits,
     AnswerFactory answers,
+    Supplier<StoreView> cacheOnlyViews,
     ScanExecutor scanExecutor,
     LeasequeryStats stats,
     AdmissionControl admission,
@@ -24,5 +29,10 @@ public record ServerContext(
     LongSupplier nanos) {
   public ConnectionRegistry connections() {
     return admission.connections();
+  }
+
+  /** Prepares to answer queries that were admitted at this read point from memory. */
+  public CachedAnswers cachedAnswers(ReadPoint point) {
+    return new CachedAnswers(answers, cacheOnlyViews, point);
   }
 }

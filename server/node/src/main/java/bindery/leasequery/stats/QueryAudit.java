@@ -1,6 +1,6 @@
 package bindery.leasequery.stats;
 
-import bindery.logging.ProcessLog;
+import bindery.logging.QueryLog;
 import bindery.model.Ipv6Address;
 import bindery.v1.RequestorQuery;
 import bindery.wire.ActiveQuery;
@@ -17,8 +17,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one line per decoded query, answered or not, to the {@code bindery.audit} logger: the
@@ -34,7 +32,6 @@ import org.slf4j.LoggerFactory;
  * <p>Behind a proxy, {@code from} is the requestor's own address, and {@code proxy=} follows it.
  */
 public final class QueryAudit {
-  private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
 
   private static final int LOGGED_OPTIONS_MAX = 32;
 
@@ -212,10 +209,9 @@ public final class QueryAudit {
         new EndedQuery(
             from.getAddress(), now, transport, summary, bindings, millis, outcome, status),
         outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY ? now : 0);
-    if (LOG.isInfoEnabled()) {
+    if (QueryLog.isEnabled()) {
       // Concatenation needs less CPU time than a pattern with this many arguments.
-      LOG.info(
-          ProcessLog.QUERY,
+      QueryLog.write(
           "event=query by="
               + LeasequeryStats.label(transport)
               + " from="

@@ -178,7 +178,7 @@ final class ConnectionQueries
                   ? answers.terminated(query, String.valueOf(endReason))
                   : answers.start(query, scope, point);
       createPump(incoming, query.transactionId(), opener)
-          .ifPresent(pump -> batcher.add(pump, query));
+          .ifPresent(pump -> batcher.add(pump, query, scope));
     } else if (incoming instanceof Incoming.Refused refused) {
       AnswerOpener opener = (point, endReason) -> answers.refused(refused);
       createPump(incoming, refused.transactionId(), opener).ifPresent(AnswerPump::start);

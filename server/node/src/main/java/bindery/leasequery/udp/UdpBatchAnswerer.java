@@ -2,11 +2,13 @@ package bindery.leasequery.udp;
 
 import bindery.leasequery.answer.ServerContext;
 import bindery.query.AdmissionListener;
+import bindery.query.CachedAnswers;
 import bindery.query.QueryScope;
 import bindery.query.UdpReply;
 import bindery.query.UdpReplyFactory;
 import bindery.store.ReadPoint;
 import bindery.wire.LeaseQuery;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -17,8 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds the replies to UDP queries that were read together. They share one read barrier, one task
- * on a scan thread, and one handoff back to the event loop. Thread-safe.
+ * Builds the replies to UDP queries that were read together. They share one read barrier. The event
+ * loop then answers them from memory if it can, and the others share one task on a scan thread.
+ * Thread-safe.
  */
 final class UdpBatchAnswerer implements AdmissionListener<UdpBatchAnswerer.Request> {
   private static final Logger LOG = LoggerFactory.getLogger(UdpBatchAnswerer.class);
@@ -48,6 +51,32 @@ final class UdpBatchAnswerer implements AdmissionListener<UdpBatchAnswerer.Reque
 
   @Override
   public void onAdmitted(List<Request> batch, ReadPoint point) {
+    onLoop(() -> answerFromCache(batch, point));
+  }
+
+  private void answerFromCache(List<Request> batch, ReadPoint point) {
+    List<Outcome> outcomes = new ArrayList<>(batch.size());
+    List<Request> declined = new ArrayList<>();
+    byte[] page = server.scanExecutor().page();
+    try (CachedAnswers cached = server.cachedAnswers(point)) {
+      for (Request request : batch) {
+        UdpReply reply =
+            cached.udpReply(
+                request.query(), request.scope(), page, request.datagram().maxReplySize());
+        if (reply == null) {
+          declined.add(request);
+        } else {
+          outcomes.add(new Outcome(request, reply, ""));
+        }
+      }
+    }
+    if (!declined.isEmpty()) {
+      answerFromDisk(declined, point);
+    }
+    receiver.accept(outcomes);
+  }
+
+  private void answerFromDisk(List<Request> batch, ReadPoint point) {
     submit(
         batch,
         (request, page) ->
@@ -85,8 +114,12 @@ final class UdpBatchAnswerer implements AdmissionListener<UdpBatchAnswerer.Reque
   }
 
   private void deliver(List<Outcome> outcomes) {
+    onLoop(() -> receiver.accept(outcomes));
+  }
+
+  private void onLoop(Runnable task) {
     try {
-      loop.execute(() -> receiver.accept(outcomes));
+      loop.execute(task);
     } catch (RejectedExecutionException e) {
       LOG.debug("event=stopping the node is stopping; a UDP query gets no reply", e);
     }

@@ -76,6 +76,7 @@ final class ConnectionHandlerTest {
         new ServerContext(
             limits,
             answers,
+            store::cacheOnlyView,
             scanExecutor,
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),

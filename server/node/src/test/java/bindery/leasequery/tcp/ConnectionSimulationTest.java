@@ -100,7 +100,16 @@ final class ConnectionSimulationTest {
             failure -> {});
     assertThat(answers.loadServerId()).isPresent();
     AdmissionControl admission = new AdmissionControl(List.of(RULE), LIMITS, stats, () -> nanos);
-    server = new ServerContext(LIMITS, answers, scans, stats, admission, logLimiter, () -> nanos);
+    server =
+        new ServerContext(
+            LIMITS,
+            answers,
+            store::cacheOnlyView,
+            scans,
+            stats,
+            admission,
+            logLimiter,
+            () -> nanos);
     runScans();
   }
 

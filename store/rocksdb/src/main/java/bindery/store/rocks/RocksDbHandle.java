@@ -2,6 +2,7 @@ package bindery.store.rocks;
 
 import bindery.model.FileShortage;
 import bindery.store.model.RocksDbStats;
+import bindery.store.model.SlowReadException;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.row.ColumnFamily;
@@ -293,7 +294,11 @@ public final class RocksDbHandle {
   }
 
   /** Converts the error of a read, and keeps it for {@link #pollDamage} if it shows damage. */
-  StoreException readFailure(ColumnFamily family, RocksDBException e) {
+  RuntimeException readFailure(ColumnFamily family, RocksDBException e) {
+    // Only the read options of a cache-only snapshot cause this status.
+    if (e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+      return new SlowReadException("a row is not in memory");
+    }
     StoreException failure =
         toStoreException("cannot read from RocksDB column family " + family.label(), e);
     StoreDamagedException.find(failure).ifPresent(this::recordDamage);

@@ -1,6 +1,7 @@
 package bindery.store.scan;
 
 import bindery.model.Ipv6Address;
+import bindery.store.model.SlowReadException;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
@@ -21,11 +22,14 @@ import java.util.function.Supplier;
  * closes it. Call {@link #suspend} before a pause.
  */
 public final class BindingCursor implements AutoCloseable {
+  private static final int CACHE_ONLY_ROWS_MAX = 16;
+
   private final PinnedSnapshot pinned;
   private final BindingRowSource source;
   private final RowTimeConverter converter;
   private final Supplier<BindingKey> currentKey;
   private final EncodedClientData row = new EncodedClientData();
+  private long readsLeft;
   private boolean hasCurrent;
   private boolean exhausted;
   private boolean closed;
@@ -36,6 +40,7 @@ public final class BindingCursor implements AutoCloseable {
     this.pinned = pinned;
     this.source = source;
     currentKey = source::key;
+    readsLeft = pinned.isCacheOnly() ? CACHE_ONLY_ROWS_MAX + 1 : Long.MAX_VALUE;
   }
 
   /** Opens a cursor over a snapshot that the caller holds during the call. */
@@ -114,6 +119,9 @@ public final class BindingCursor implements AutoCloseable {
       throw new IllegalStateException("the binding cursor is closed");
     }
     do {
+      if (readsLeft-- == 0) {
+        throw new SlowReadException("the cursor has too many rows");
+      }
       hasCurrent = !exhausted && source.next(row);
     } while (hasCurrent && row.isRegistered());
     exhausted = !hasCurrent;
