@@ -1,5 +1,7 @@
 package bindery.routes;
 
+import bindery.base.NextHopRule;
+import bindery.base.NextHopRule.LeasedAddress;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -13,7 +15,6 @@ import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -28,8 +29,6 @@ import org.jspecify.annotations.Nullable;
  * @param lastExchange the second of the client's last exchange, on the caller's clock
  */
 record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastExchange) {
-  private static final int ADDRESSES_MAX = 8;
-
   // An Interface-ID that is longer than any interface name is cut to this size.
   private static final int INTERFACE_ID_SIZE_MAX = 16;
 
@@ -47,9 +46,6 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
       @Nullable Bytes interfaceId,
       boolean hasOwnRelayId) {}
 
-  /** An address of the client, and when its lease expires; see {@link Expiry}. */
-  record LeasedAddress(Ipv6Address address, long expiry) {}
-
   /** Extracts the location, given the relay-IDs of this host. */
   static ClientLocation of(ClientData data, List<Duid> relayIds, long now) {
     List<Hop> hops = data.relayData().map(relay -> hops(relay, relayIds)).orElse(List.of());
@@ -58,18 +54,14 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
   }
 
   private static List<LeasedAddress> addresses(ClientData data, long now) {
-    return data.leases().stream()
-        .filter(lease -> lease.key().kind() != LeaseKey.Kind.PREFIX && lease.validLifetime() > 0)
-        .map(
-            lease ->
-                new LeasedAddress(
-                    lease.key().prefix().address(), Expiry.of(lease.validLifetime(), now)))
-        .sorted(
-            Comparator.comparingLong(LeasedAddress::expiry)
-                .reversed()
-                .thenComparing(LeasedAddress::address))
-        .limit(ADDRESSES_MAX)
-        .toList();
+    return NextHopRule.rank(
+        data.leases().stream()
+            .filter(
+                lease -> lease.key().kind() != LeaseKey.Kind.PREFIX && lease.validLifetime() > 0)
+            .map(
+                lease ->
+                    new LeasedAddress(
+                        lease.key().prefix().address(), Expiry.of(lease.validLifetime(), now))));
   }
 
   private static List<Hop> hops(RelayData relay, List<Duid> relayIds) {

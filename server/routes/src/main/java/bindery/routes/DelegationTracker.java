@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.NextHopRule;
 import bindery.model.Duid;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
@@ -29,21 +30,29 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this") private final DelegationTable table;
+  @GuardedBy("this")
+  private final DelegationTable table;
 
-  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this")
+  private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this") private int recoveries;
+  @GuardedBy("this")
+  private int recoveries;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private boolean hasEndedRound;
+  @GuardedBy("this")
+  private boolean hasEndedRound;
 
-  @GuardedBy("this") private long completedNanos;
+  @GuardedBy("this")
+  private long completedNanos;
 
-  @GuardedBy("this") private long reportedNanos;
+  @GuardedBy("this")
+  private long reportedNanos;
 
-  @GuardedBy("this") private long recomputedNanos;
+  @GuardedBy("this")
+  private long recomputedNanos;
 
   /**
    * Creates a tracker that has received nothing yet.
@@ -209,7 +218,8 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this") private void logWarnings() {
+  @GuardedBy("this")
+  private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();
@@ -226,7 +236,7 @@ final class DelegationTracker implements DelegationReceiver {
       LOG.warn(
           "event=next_hop_uncertain {}: {}. Give addresses and prefixes the same finite valid lifetime on the DHCP server",
           String.join("; ", uncertain),
-          RouteCalculator.UNCERTAIN_NEXT_HOP);
+          NextHopRule.UNCERTAIN);
     }
     List<String> uncertainPorts = table.takeUncertainPorts();
     if (!uncertainPorts.isEmpty()) {

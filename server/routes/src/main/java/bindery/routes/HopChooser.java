@@ -1,10 +1,10 @@
 package bindery.routes;
 
+import bindery.base.NextHopRule;
 import bindery.model.Bytes;
 import bindery.routes.ClientLocation.Hop;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
-import bindery.routes.kernel.RouteRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -45,7 +45,7 @@ final class HopChooser {
             () ->
                 find(
                     hops,
-                    hop -> RouteRules.isNextHop(hop.sender()) && host.hasAddress(hop.sender())))
+                    hop -> NextHopRule.isValid(hop.sender()) && host.hasAddress(hop.sender())))
         .or(() -> findUpstream(hops, location.nearest()));
   }
 

@@ -1,11 +1,12 @@
 package bindery.routes;
 
+import bindery.base.NextHopRule;
+import bindery.base.NextHopRule.LeasedAddress;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.routes.ClientLocation.Hop;
-import bindery.routes.ClientLocation.LeasedAddress;
 import bindery.routes.kernel.Expiry;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
@@ -18,7 +19,6 @@ import bindery.wire.LeaseOption;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -28,18 +28,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes the route of a delegated prefix, or the reason why it has none. Thread-safe.
  *
- * <p>The next hop is the peer-address that this relay saw (RFC 8415 9). Without relay data, it is
- * the address that the client was granted with the prefix. {@link HopChooser} finds this relay in
- * the path, and {@link InterfaceChooser} chooses the interface.
+ * <p>The next hop is the peer-address that this relay saw, or else a leased address; see {@link
+ * NextHopRule}. {@link HopChooser} finds this relay in the path, and {@link InterfaceChooser}
+ * chooses the interface.
  */
 public final class RouteCalculator {
-  /** Explains a warning about the next hop of a route. */
-  public static final String UNCERTAIN_NEXT_HOP =
-      "the client has several addresses, and their lifetimes do not show which was granted with the prefix; using the one that expires last";
-
-  // A server may read its clock once for each lease of an exchange.
-  private static final long SAME_GRANT_SECONDS = 1;
-
   private final RouteRules rules;
   private final Optional<String> device;
   private final OptionalLong table;
@@ -226,14 +219,9 @@ public final class RouteCalculator {
 
     // The route ends with the address: the server may then give that address to another client.
     Result byAddress(long now) {
-      List<LeasedAddress> usable =
-          location.addresses().stream()
-              .filter(leased -> leased.expiry() > now && RouteRules.isNextHop(leased.address()))
-              .toList();
+      List<LeasedAddress> usable = NextHopRule.usable(location.addresses(), now);
       if (usable.isEmpty()) {
-        return new Skipped(
-            "no next hop: the server has neither relay data nor a leased address for the client",
-            true);
+        return new Skipped("no next hop: " + NextHopRule.NO_ADDRESS, true);
       }
       List<LeasedAddress> onLink =
           usable.stream().filter(leased -> interfaceOf(leased).isPresent()).toList();
@@ -244,27 +232,12 @@ public final class RouteCalculator {
                 + " does not match the network of exactly one interface",
             true);
       }
-      List<LeasedAddress> candidates = onLink.isEmpty() ? usable : onLink;
-      Optional<LeasedAddress> granted = grantedWithPrefix(candidates);
-      LeasedAddress chosen = granted.orElse(candidates.get(0));
+      NextHopRule.Choice choice = NextHopRule.choose(onLink.isEmpty() ? usable : onLink, expiry);
+      LeasedAddress chosen = choice.leased();
       return new Routed(
           route(prefix, chosen.address(), device.or(() -> interfaceOf(chosen)).orElseThrow()),
           Math.min(expiry, chosen.expiry()),
-          granted.isEmpty() && candidates.size() > 1);
-    }
-
-    // An answer names neither the server nor the grant time of a lease. But leases of one exchange
-    // normally expire together.
-    private Optional<LeasedAddress> grantedWithPrefix(List<LeasedAddress> candidates) {
-      List<LeasedAddress> matching =
-          candidates.stream().filter(leased -> secondsApart(leased) <= SAME_GRANT_SECONDS).toList();
-      return expiry == Expiry.NEVER && matching.size() > 1
-          ? Optional.empty()
-          : matching.stream().min(Comparator.comparingLong(this::secondsApart));
-    }
-
-    private long secondsApart(LeasedAddress leased) {
-      return Math.abs(leased.expiry() - expiry);
+          choice.isUncertain());
     }
 
     private Optional<String> interfaceOf(LeasedAddress leased) {
@@ -279,8 +252,8 @@ public final class RouteCalculator {
       Optional<Hop> own = new HopChooser(host, device, named).findOwn(location);
       // Otherwise another relay on the same link forwarded the message.
       Hop hop = own.orElseGet(location::nearest);
-      if (!RouteRules.isNextHop(hop.peer())) {
-        return new Skipped("the client's peer-address " + hop.peer() + " is not a valid next hop");
+      if (!NextHopRule.isValid(hop.peer())) {
+        return new Skipped(NextHopRule.describeInvalidPeer(hop.peer()));
       }
 
       InterfaceChooser chooser = new InterfaceChooser(host, hop, own.isPresent());

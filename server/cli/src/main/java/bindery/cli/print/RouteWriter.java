@@ -1,5 +1,6 @@
 package bindery.cli.print;
 
+import bindery.base.NextHopRule;
 import bindery.base.Plural;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
@@ -58,7 +59,7 @@ public final class RouteWriter extends BindingWriter {
 
           @Override
           public void uncertain(Route route) {
-            err.println("Warning: " + route + ": " + RouteCalculator.UNCERTAIN_NEXT_HOP);
+            err.println("Warning: " + route + ": " + NextHopRule.UNCERTAIN);
           }
 
           @Override

@@ -1,5 +1,6 @@
 package bindery.routes.kernel;
 
+import bindery.base.NextHopRule;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import java.util.List;
@@ -20,10 +21,6 @@ public record RouteRules(int shortest) {
   /** Registries give a provider a /32 or shorter, so no customer has a shorter prefix. */
   public static final int SHORTEST_DEFAULT = 32;
 
-  private static final Ipv6Prefix LINK_LOCAL = Ipv6Prefix.parse("fe80::/10");
-  // Global unicast as IANA assigns it, and unique-local (RFC 4193 3.1).
-  private static final List<Ipv6Prefix> UNICAST =
-      Stream.of("2000::/3", "fc00::/7").map(Ipv6Prefix::parse).toList();
   // Teredo (RFC 4380 2.6) and 6to4 (RFC 3056 2).
   private static final List<Ipv6Prefix> IPV4_DERIVED =
       Stream.of("2001::/32", "2002::/16").map(Ipv6Prefix::parse).toList();
@@ -36,7 +33,7 @@ public record RouteRules(int shortest) {
 
   /** Returns why a prefix gets no route; empty if it may have one. */
   public Optional<String> rejectionReason(Ipv6Prefix prefix) {
-    if (UNICAST.stream().noneMatch(block -> block.contains(prefix))) {
+    if (!NextHopRule.isUnicast(prefix)) {
       return Optional.of("not a global or unique-local unicast prefix");
     }
     if (IPV4_DERIVED.stream().anyMatch(block -> block.contains(prefix))) {
@@ -48,11 +45,6 @@ public record RouteRules(int shortest) {
   }
 
   public static boolean isLinkLocal(Ipv6Address address) {
-    return LINK_LOCAL.contains(address);
-  }
-
-  public static boolean isNextHop(Ipv6Address address) {
-    return LINK_LOCAL.contains(address)
-        || UNICAST.stream().anyMatch(block -> block.contains(address));
+    return NextHopRule.LINK_LOCAL.contains(address);
   }
 }
