@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine;
 
@@ -29,6 +30,11 @@ public final class ArgumentConverters {
 
   // Linux interface names, without shell metacharacters.
   public static final Pattern INTERFACE = Pattern.compile("[A-Za-z0-9_.:@-]{1,15}");
+
+  private static final Pattern ENTERPRISE_AND_ID = Pattern.compile("(0|[1-9]\\d{0,9}):(.*)");
+
+  // pppd sends a MAC address as text, and its first octet can look like an enterprise number.
+  private static final Pattern MAC_TEXT = Pattern.compile("\\p{XDigit}{2}(:\\p{XDigit}{2}){5}");
 
   private ArgumentConverters() {}
 
@@ -89,10 +95,37 @@ public final class ArgumentConverters {
       throw new IllegalArgumentException(
           String.format(
               "not a remote-ID: \"%s\"%s (expected an enterprise number, a colon and"
-                  + " hexadecimal octets, for example 32473:706f72742d3137)",
+                  + " hexadecimal octets, for example 32473:706f72742d3137); for a remote-ID as"
+                  + " bindery lease find prints it, add --text",
               text, oddDigitsHint(text.substring(text.indexOf(':') + 1))),
           e);
     }
+  }
+
+  /**
+   * Parses a remote-ID as lookups print it: an enterprise number, a colon, and then text or 0x and
+   * hexadecimal octets. Any other text is the whole option, as pppd sends it.
+   *
+   * @throws IllegalArgumentException if the result is not a valid remote-ID
+   */
+  public static RemoteId parseRemoteIdText(String text) {
+    Matcher parts = ENTERPRISE_AND_ID.matcher(text);
+    try {
+      if (!parts.matches() || MAC_TEXT.matcher(text).matches()) {
+        return new RemoteId(utf8(text));
+      }
+      String id = parts.group(2);
+      return RemoteId.parse(parts.group(1) + ":" + (id.startsWith("0x") ? id : utf8(id).hex()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          "cannot query for the remote-ID \"%s\": %s; write it like 32473:line-7, or search with bindery lease find --remote-id"
+              .formatted(text, e.getMessage()),
+          e);
+    }
+  }
+
+  private static Bytes utf8(String text) {
+    return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
   }
 
   private static String oddDigitsHint(String digits) {

@@ -85,6 +85,11 @@ public abstract sealed class QueryCommand extends BaseCommand {
   /** Builds the query without options; an invalid key is an {@link IllegalArgumentException}. */
   abstract LeaseQuery query(int transactionId, Duid requestor, String key);
 
+  /** Returns another way to read the key, for a query that found nothing. */
+  Optional<String> notFoundHint() {
+    return Optional.empty();
+  }
+
   @Override
   public final Integer call() throws CommandException, InterruptedException {
     PrintWriter err = err();
@@ -97,6 +102,9 @@ public abstract sealed class QueryCommand extends BaseCommand {
             key()
                 + " looks like a MAC address, which leasequery cannot search for; use: bindery lease find "
                 + key());
+      }
+      if (exitCode == ExitCode.NOTHING_FOUND) {
+        notFoundHint().ifPresent(err::println);
       }
       return exitCode.number();
     } catch (UncheckedIOException e) {
@@ -277,7 +285,11 @@ public abstract sealed class QueryCommand extends BaseCommand {
   @Command(
       name = "remote",
       description = "Lists the bindings that have a given remote-ID.",
-      footer = {"", "Example: bindery query remote 32473:706f72742d3137"})
+      footer = {
+        "",
+        "Example: bindery query remote 32473:706f72742d3137",
+        "Example: bindery query remote --text 32473:port-17"
+      })
   static final class ByRemote extends LinkScoped {
     @Parameters(
         index = "0",
@@ -286,6 +298,13 @@ public abstract sealed class QueryCommand extends BaseCommand {
             "Decimal enterprise number and hexadecimal remote-ID, or - to read one per line from"
                 + " standard input.")
     private String key = "";
+
+    @Option(
+        names = "--text",
+        description =
+            "Reads the remote-ID as bindery lease find prints it, such as 32473:port-17, instead of"
+                + " as hexadecimal.")
+    private boolean isText;
 
     ByRemote(Invocation invocation) {
       super(invocation);
@@ -298,7 +317,20 @@ public abstract sealed class QueryCommand extends BaseCommand {
 
     @Override
     QueryKey queryKey(String key) {
-      return new QueryKey.ByRemoteId(ArgumentConverters.parseRemoteId(key));
+      return new QueryKey.ByRemoteId(
+          isText
+              ? ArgumentConverters.parseRemoteIdText(key)
+              : ArgumentConverters.parseRemoteId(key));
+    }
+
+    // Text such as 32473:4711 is also valid hexadecimal, so it causes no error.
+    @Override
+    Optional<String> notFoundHint() {
+      return isText || key.equals("-") || key.contains(":0x")
+          ? Optional.empty()
+          : Optional.of(
+              "the remote-ID was read as hexadecimal; for a remote-ID as bindery lease find prints"
+                  + " it, add --text");
     }
   }
 

@@ -10,6 +10,7 @@ import bindery.cli.Commands;
 import bindery.cli.OneShotLeasequeryServer;
 import bindery.cli.feed.FeedJsonCommandTest;
 import bindery.command.Invocation;
+import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.RemoteId;
@@ -28,6 +29,8 @@ import java.util.Map;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
 final class QueryCommandTest {
@@ -90,6 +93,20 @@ final class QueryCommandTest {
       CommandRun run = CommandRun.of(all.toArray(new String[0]));
       return new QueryRun(run, server.receivedQuery());
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "32473:line-7, 00007ed96c696e652d37",
+    "32473:4711, 00007ed934373131",
+    "32473:0x00ff, 00007ed900ff",
+    "9:a:b, 00000009613a62",
+    "pppoe-7, 7070706f652d37",
+    "10:00:5e:00:53:07, 31303a30303a35653a30303a35333a3037"
+  })
+  void queryRemote_text_isReadAsLookupsPrintIt(String text, String octets) throws IOException {
+    assertThat(runQuery(QueryCommandTest::twoBindings, "remote", text, "--text").query().key())
+        .isEqualTo(new QueryKey.ByRemoteId(new RemoteId(Bytes.parseHex(octets))));
   }
 
   @Test
