@@ -66,6 +66,7 @@
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.26.0</jazzer.version>
+    <json.schema.version>2.0.8</json.schema.version>
     <junit.version>5.13.4</junit.version>
     <kubernetes.model.version>7.5.2</kubernetes.model.version>
     <logback.version>1.6.8</logback.version>
@@ -136,6 +137,14 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${kubernetes.model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${kubernetes.model.version}</version></dependency>
+      <dependency>
+        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json.schema.version}</version>
+        <!-- It asks for a newer Jackson than the package has, and works with this one. -->
+        <exclusions>
+          <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
+          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>*</artifactId></exclusion>
+        </exclusions>
+      </dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>

@@ -13,13 +13,13 @@ import java.util.stream.Stream;
 /**
  * Rewrites the Markdown documentation for the installed package, which has no source tree. It drops
  * the text between {@code <!-- sources -->} and {@code <!-- /sources -->}, and adjusts links to the
- * package's layout.
+ * package's layout. It copies the screenshot and the OpenAPI file.
  */
 final class MarkdownPackager {
   /** Pages that only concern the source code. */
   private static final Set<String> INTERNALS = Set.of("conformance.md", "design.md", "traps.md");
 
-  private static final String SCREENSHOT = "docs/console.png";
+  private static final List<String> COPIED = List.of("docs/console.png", "docs/openapi.yaml");
 
   private static final Pattern SOURCES =
       Pattern.compile("<!-- sources -->\n.*?<!-- /sources -->\n\n?", Pattern.DOTALL);
@@ -43,10 +43,12 @@ final class MarkdownPackager {
       Files.writeString(
           outputDirectory.resolve(page), rewrite(Files.readString(sourceRoot.resolve(page))));
     }
-    Files.copy(
-        sourceRoot.resolve(SCREENSHOT),
-        outputDirectory.resolve(SCREENSHOT),
-        StandardCopyOption.REPLACE_EXISTING);
+    for (String file : COPIED) {
+      Files.copy(
+          sourceRoot.resolve(file),
+          outputDirectory.resolve(file),
+          StandardCopyOption.REPLACE_EXISTING);
+    }
   }
 
   private static String rewrite(String page) {

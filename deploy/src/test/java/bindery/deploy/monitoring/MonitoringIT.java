@@ -135,6 +135,7 @@ final class MonitoringIT {
           "A Queries",
           "A Activity",
           "A Events",
+          "SELECT Kind of search",
           "INPUT Value to find",
           "BUTTON Search",
           "A n1",
@@ -168,7 +169,7 @@ final class MonitoringIT {
     // The skip link bypasses the header, and refreshing a table does not move the focus.
     tab.pressEnter();
     assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("main");
-    for (int i = 0; i < 3; i++) {
+    for (int i = 0; i < 4; i++) {
       tab.pressTab(0);
     }
     assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");

@@ -19,6 +19,7 @@ final class LookupBenchTest {
     assertThat(CommandRun.of("bench", "lookup", store, "--runs", "1").out())
         .contains(
             "\"what\":\"mac\",\"results\":2,",
+            "\"what\":\"match_digits\",\"results\":0,",
             "\"what\":\"relays\",\"results\":4,",
             "\"what\":\"export\",\"results\":200,");
   }

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
  * Computes the pages of a {@link PageServer} on threads that may block.
  *
  * <p>Two requests run at a time, 64 more wait, and further ones get 503. Up to {@value
- * #STREAMS_MAX} streamed pages run on separate threads, so that they never delay a health check.
+ * #STREAMS_MAX} streamed or deferred pages run on separate threads, so that they never delay a
+ * health check.
  */
 final class PageWorkers implements AutoCloseable {
   static final int STREAMS_MAX = 16;
@@ -64,10 +65,21 @@ final class PageWorkers implements AutoCloseable {
       Page page = pages.page(request);
       if (page instanceof StreamedPage streamed) {
         submit(streams, writer, () -> stream(request, streamed, writer));
+      } else if (page instanceof DeferredPage deferred) {
+        submit(streams, writer, () -> compute(request, deferred, writer));
       } else {
         writer.send((PageResponse) page);
       }
     } catch (IOException | RuntimeException e) {
+      logFailure(request, e);
+      writer.send(PageResponse.INTERNAL_ERROR);
+    }
+  }
+
+  private static void compute(PageRequest request, DeferredPage page, PageWriter writer) {
+    try {
+      writer.send(page.compute(writer::isClosed));
+    } catch (RuntimeException e) {
       logFailure(request, e);
       writer.send(PageResponse.INTERNAL_ERROR);
     }

@@ -77,6 +77,27 @@ final class PageServerTest {
   }
 
   @Test
+  void deferredPage_choosesItsStatus_andEndsWhenTheClientDisconnects() throws IOException {
+    AtomicInteger running = new AtomicInteger();
+    DeferredPage missing = isClosed -> PageResponse.NOT_FOUND;
+    DeferredPage endless =
+        isClosed -> {
+          running.incrementAndGet();
+          Awaitility.await().atMost(TIMEOUT).until(isClosed::getAsBoolean);
+          running.decrementAndGet();
+          return PageResponse.NOT_FOUND;
+        };
+    try (PageServer server = start(request -> request.path().equals("/scan") ? endless : missing)) {
+      Socket client = sendGet(server, "/scan");
+      Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == 1);
+      assertThat(readResponse(sendGet(server, "/"))).startsWith("HTTP/1.1 404");
+
+      client.close();
+      Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == 0);
+    }
+  }
+
+  @Test
   void streamedPage_failing_omitsTheLastChunk() throws IOException {
     StreamedPage.Body failing =
         output -> {

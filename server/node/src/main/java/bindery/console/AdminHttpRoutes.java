@@ -35,6 +35,9 @@ final class AdminHttpRoutes implements PageProvider {
     if (request.path().startsWith(LookupRoutes.PREFIX)) {
       return statusPage.lookup(request, access);
     }
+    if (request.path().startsWith(HttpApiRoutes.PREFIX)) {
+      return statusPage.api(request, access);
+    }
     return switch (request.path()) {
       case "/status.json" -> statusPage.status(request, access);
       case "/readyz" -> ready(request);

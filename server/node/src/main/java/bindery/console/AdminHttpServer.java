@@ -10,7 +10,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Serves health checks, metrics and the console over HTTP, within the limits of {@link PageServer}.
+ * Serves health checks, metrics, the console and the HTTP API over HTTP, within the limits of
+ * {@link PageServer}.
  *
  * <p>{@code /livez} returns 200 while the process runs. {@code /readyz} returns 200 and any
  * warnings while the node can serve, and otherwise 503 and the reasons; {@code ?verbose} lists

@@ -56,6 +56,13 @@ final class CensusCache {
     }
   }
 
+  /**
+   * Like {@link #get}, but counts by itself instead of waiting for another caller's first count.
+   */
+  Count getWithoutWaiting(Supplier<Count> counter) {
+    return last == null ? refresh(counter) : get(counter);
+  }
+
   /** Counts now, and caches the result. */
   Count refresh(Supplier<Count> counter) {
     Count fresh = counter.get();

@@ -16,6 +16,7 @@ import bindery.wire.RelayHop;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Extracts the identifiers of a client and its access line from the stored DUID and relay data. */
 final class ClientIdentifiers {
@@ -61,9 +62,24 @@ final class ClientIdentifiers {
     return HardwareAddresses.of(client.octets(), hops).ranked(hardwareAddress);
   }
 
-  /** Returns true if this is the address of the client or of its cable modem. */
-  boolean hasHardwareAddress(Bytes address) {
-    return hardwareAddresses().contains(address) || modem.filter(address::equals).isPresent();
+  /** Returns true if an address of the client or of its cable modem passes the test. */
+  boolean anyHardwareAddress(Predicate<Bytes> test) {
+    return hardwareAddresses().stream().anyMatch(test) || modem.filter(test).isPresent();
+  }
+
+  /** Returns the remote-IDs that are too short to have an enterprise number, and so an index. */
+  List<Bytes> unindexedRemoteIds() {
+    return relayOptions(OptionCode.REMOTE_ID).stream()
+        .filter(id -> id.size() < RemoteId.SIZE_MIN && OpaqueId.isText(id.toArray()))
+        .toList();
+  }
+
+  /** Returns true if a relay set this link-address, or if it is {@code ::} and none set any. */
+  boolean hasLinkAddress(Ipv6Address address) {
+    Predicate<RelayHop> isSame = hop -> hop.linkAddress().equals(address);
+    return address.isUnspecified()
+        ? !hops.isEmpty() && hops.stream().allMatch(isSame)
+        : hops.stream().anyMatch(isSame);
   }
 
   /** Formats these identifiers and the given ones. The caller adds the link and the host name. */
@@ -79,10 +95,7 @@ final class ClientIdentifiers {
     }
     relayIds.forEach(id -> holder.addRelayIds(id.toString()));
     remoteIds.forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
-    // These are too short to have an enterprise number, so the store has not indexed them.
-    relayOptions(OptionCode.REMOTE_ID).stream()
-        .filter(id -> id.size() < RemoteId.SIZE_MIN && OpaqueId.isText(id.toArray()))
-        .forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
+    unindexedRemoteIds().forEach(id -> holder.addRemoteIds(IdentifierText.format(id)));
     modem.map(IdentifierText::formatHardwareAddress).ifPresent(holder::setModemAddress);
     relayOptions(OptionCode.INTERFACE_ID)
         .forEach(id -> holder.addInterfaceIds(IdentifierText.format(id)));

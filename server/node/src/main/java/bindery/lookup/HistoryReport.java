@@ -80,6 +80,13 @@ final class HistoryReport {
     if (search.matched().isEmpty()) {
       SearchKeyParser.refuseBadAddress(request.getSearch().getAny());
     }
+    if (search.dependsOnRelayData() && search.hasOmittedPeriodWithoutRelayData()) {
+      response
+          .getSummaryBuilder()
+          .addRelayDataWarnings(
+              "a client of this line also held a lease without relay data during this time, which a"
+                  + " search by line omits; search by its DUID");
+    }
     return response
         .addAllInterpretations(search.interpretations())
         .addAllMatched(search.matched())

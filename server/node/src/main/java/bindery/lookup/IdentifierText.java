@@ -28,11 +28,15 @@ final class IdentifierText {
     return OpaqueId.format(id.toArray());
   }
 
-  // No enterprise number is as high as four letters, so such an option has none. pppd sends these.
   static String format(RemoteId id) {
-    return OpaqueId.isText(id.octets().toArray())
-        ? format(id.octets())
-        : id.enterprise() + ":" + format(withoutEnterprise(id));
+    return hasEnterprise(id)
+        ? id.enterprise() + ":" + format(withoutEnterprise(id))
+        : format(id.octets());
+  }
+
+  // No enterprise number is as high as four letters, so such an option has none. pppd sends these.
+  static boolean hasEnterprise(RemoteId id) {
+    return !OpaqueId.isText(id.octets().toArray());
   }
 
   static Bytes withoutEnterprise(RemoteId id) {

@@ -13,6 +13,7 @@ import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeasesResponse;
+import bindery.v1.LookupSummary;
 import bindery.v1.ScanProgress;
 import bindery.v1.ServerData;
 import com.google.protobuf.ByteString;
@@ -30,6 +31,7 @@ final class LeaseBatcher {
   private final long limit;
   private final boolean includesExpired;
   private final boolean includesServerData;
+  private final boolean includesNextHop;
   private LeasesResponse.Builder batch = LeasesResponse.newBuilder();
   private int batchBytes;
   private long count;
@@ -41,18 +43,25 @@ final class LeaseBatcher {
   private LeaseHolder lastHolder = LeaseHolder.getDefaultInstance();
 
   LeaseBatcher(Consumer<LeasesResponse> out, long limit, boolean includesExpired) {
-    this(out, limit, includesExpired, false);
+    this(out, limit, includesExpired, /* includesServerData= */ false, /* includesNextHop= */ true);
   }
 
   LeaseBatcher(Consumer<LeasesResponse> out, ExportLeasesRequest request) {
-    this(out, Long.MAX_VALUE, request.getIncludeExpired(), request.getIncludeServerData());
+    this(
+        out,
+        Long.MAX_VALUE,
+        request.getIncludeExpired(),
+        request.getIncludeServerData(),
+        /* includesNextHop= */ false);
   }
 
   private LeaseBatcher(
       Consumer<LeasesResponse> out,
       long limit,
       boolean includesExpired,
-      boolean includesServerData) {
+      boolean includesServerData,
+      boolean includesNextHop) {
+    this.includesNextHop = includesNextHop;
     this.includesServerData = includesServerData;
     this.out = out;
     this.limit = limit;
@@ -101,6 +110,9 @@ final class LeaseBatcher {
     if (includesServerData) {
       found.setServerData(
           serverData(binding, details).addAllSupersededIn(supersededIn(snapshot, lease)));
+    }
+    if (includesNextHop) {
+      found.setNextHop(NextHopReport.of(snapshot, binding, lease));
     }
     FoundLease built = found.build();
     batch.addLeases(built);
@@ -159,14 +171,19 @@ final class LeaseBatcher {
     batch.addAllMatched(matched).addAllLastPeriods(lastPeriods);
   }
 
-  void finish(LookupSnapshot snapshot) {
-    batch.setSummary(
-        snapshot
-            .summary()
-            .setResults(count)
-            .setTruncated(isTruncated)
-            .setExpiredOmitted(expiredOmitted)
-            .addAllWarnings(snapshot.warnings()));
+  /** Describes the leases that were added from the snapshot. */
+  LookupSummary.Builder summary(LookupSnapshot snapshot) {
+    return snapshot
+        .summary()
+        .setResults(count)
+        .setTruncated(isTruncated)
+        .setExpiredOmitted(expiredOmitted)
+        .addAllWarnings(snapshot.warnings());
+  }
+
+  /** Sends the last response. */
+  void finish(LookupSummary.Builder summary) {
+    batch.setSummary(summary);
     flush();
   }
 

@@ -5,6 +5,7 @@ import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
+import bindery.v1.LookupSummary;
 import bindery.v1.UnknownInterval;
 import bindery.v1.VacantInterval;
 import java.time.Instant;
@@ -33,6 +34,13 @@ public final class LeaseColumns {
 
   public static String kind(LeaseKind kind) {
     return kind == LeaseKind.PREFIX ? "prefix" : "address";
+  }
+
+  /** Returns every warning of a lookup. */
+  public static List<String> warnings(LookupSummary summary) {
+    List<String> warnings = new ArrayList<>(summary.getWarningsList());
+    warnings.addAll(summary.getRelayDataWarningsList());
+    return warnings;
   }
 
   /** Returns the fields of {@link #LEASE_HEADER}, and escapes those that can hold any text. */

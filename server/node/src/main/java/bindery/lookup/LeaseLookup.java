@@ -1,5 +1,7 @@
 package bindery.lookup;
 
+import bindery.base.Plural;
+import bindery.model.DhcpTime;
 import bindery.store.StoreView;
 import bindery.store.scan.BindingCensus;
 import bindery.v1.ExportLeasesRequest;
@@ -10,6 +12,7 @@ import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
 import bindery.v1.ListRelaysResponse;
+import bindery.v1.LookupSummary;
 import bindery.v1.ScanProgress;
 import bindery.v1.UnknownInterval;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -40,6 +43,10 @@ public final class LeaseLookup implements AutoCloseable {
   private static final long CONFIRMATION_POLL_MILLIS = 500;
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
+
+  // Up to this size, a count takes so little time that no lookup needs to use an older one.
+  private static final long BINDINGS_RECOUNTED_MAX = 20_000;
+
   private static final int SCANS_MAX = 2;
   private static final int EXPORTS_MAX = 2;
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);
@@ -75,25 +82,55 @@ public final class LeaseLookup implements AutoCloseable {
           LeaseSearch search = parse(request);
           out.accept(
               LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
-          read(
-              search.needsScan() ? scans : null,
-              pacer,
-              snapshot -> {
-                pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
-                search.visit(
-                    snapshot.view().search(pacer::onRow),
-                    (binding, lease) -> leases.add(snapshot, binding, lease));
-                if (leases.count() == 0 && request.getIncludeLast()) {
-                  last.addAll(lastPeriods(search, snapshot, pacer));
-                }
-                if (search.matched().isEmpty()) {
-                  SearchKeyParser.refuseBadAddress(request.getAny());
-                }
-                leases.addOutcome(search.matched(), last);
-                leases.finish(snapshot);
-                return leases;
-              });
+          LookupSummary.Builder summary =
+              read(
+                  search.needsScan() ? scans : null,
+                  pacer,
+                  snapshot -> {
+                    pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
+                    search.visit(
+                        snapshot.view().search(pacer::onRow),
+                        (binding, lease) -> leases.add(snapshot, binding, lease));
+                    if (leases.count() == 0
+                        && request.getIncludeLast()
+                        && SearchKeyParser.isExact(request)) {
+                      last.addAll(lastPeriods(search, snapshot, pacer));
+                    }
+                    if (search.matched().isEmpty()) {
+                      SearchKeyParser.refuseBadAddress(request.getAny());
+                    }
+                    return leases.summary(snapshot);
+                  });
+          warnOfMissingRelayData(search, summary, pacer);
+          leases.addOutcome(search.matched(), last);
+          leases.finish(summary);
         });
+  }
+
+  // The count takes a permit, so the caller must hold none.
+  private void warnOfMissingRelayData(
+      LeaseSearch search, LookupSummary.Builder summary, ScanPacer pacer) {
+    if (!search.dependsOnRelayData()
+        || search.hasFoundLiveLease(DhcpTime.ofUnixSeconds(summary.getTime()))) {
+      return;
+    }
+    long lacking = recentCensus(pacer).leasesWithoutRelayData();
+    if (lacking > 0) {
+      summary.addRelayDataWarnings(
+          Plural.of(lacking, "live lease lacks", "live leases lack")
+              + " relay data, which a search by line or relay needs, so the subscriber may be"
+              + " online; search by address, DUID, MAC address or host name");
+    }
+  }
+
+  private BindingCensus recentCensus(ScanPacer pacer) {
+    boolean isSmall;
+    try (StoreView view = context.views().get()) {
+      isSmall = view.bindingsEstimate() <= BINDINGS_RECOUNTED_MAX;
+    }
+    Supplier<CensusCache.Count> counter = () -> count(pacer);
+    return (isSmall ? censusCache.refresh(counter) : censusCache.getWithoutWaiting(counter))
+        .census();
   }
 
   private static long limit(FindLeasesRequest request) {
@@ -147,7 +184,7 @@ public final class LeaseLookup implements AutoCloseable {
                       .view()
                       .search(pacer::onRow)
                       .all((binding, lease) -> leases.add(snapshot, binding, lease));
-                  leases.finish(snapshot);
+                  leases.finish(leases.summary(snapshot));
                   return leases;
                 }));
   }
@@ -232,6 +269,11 @@ public final class LeaseLookup implements AutoCloseable {
         LookupAudit.describe(request),
         results::get,
         () -> {
+          if (!SearchKeyParser.isExact(request.getSearch())) {
+            throw LookupException.invalid(
+                "history needs an exact value, not a part or a relay; find the lease first, and then"
+                    + " ask for the history of its address or DUID");
+          }
           LeaseSearch search =
               request.hasSearch()
                   ? parse(request.getSearch())
@@ -239,9 +281,11 @@ public final class LeaseLookup implements AutoCloseable {
                       List.of(
                           new SearchKey.ByPrefix(
                               SearchKeyParser.parseAddress(request.getAddress()))));
-          LeaseHistoryResponse history = confirmedHistory(request, search, pacer);
+          LeaseHistoryResponse.Builder history =
+              confirmedHistory(request, search, pacer).toBuilder();
+          warnOfMissingRelayData(search, history.getSummaryBuilder(), pacer);
           results.set(history.getPeriodsCount());
-          out.accept(history);
+          out.accept(history.build());
         });
   }
 

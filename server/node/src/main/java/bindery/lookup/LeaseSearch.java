@@ -27,10 +27,18 @@ import java.util.stream.Stream;
  * them matched. Serves one lookup.
  */
 final class LeaseSearch {
+  private static final int CLIENTS_MAX = 100_000;
+
   private final List<SearchKey> keys;
   private final Set<SearchKey> matched = new HashSet<>();
   // The stored leases that matched, and their clients. One more than a timeline reads is enough.
   private final Map<LeaseKey, Duid> stored = new LinkedHashMap<>();
+  private long lastValidEnd = Long.MIN_VALUE;
+
+  // The clients of the timeline's leases that matched at any time, and those that held one of these
+  // leases without relay data during the timeline's range.
+  private final Set<Duid> matchedClients = new HashSet<>();
+  private final Set<Duid> clientsWithoutRelayData = new HashSet<>();
 
   LeaseSearch(List<SearchKey> keys) {
     this.keys = keys;
@@ -70,6 +78,23 @@ final class LeaseSearch {
     return keys.stream().filter(matched::contains).map(SearchKey::description).toList();
   }
 
+  /** Returns true if the value may be a line or relay, and has matched nothing else. */
+  boolean dependsOnRelayData() {
+    return keys.stream().anyMatch(SearchKey::needsRelayData)
+        && matched.stream().allMatch(SearchKey::needsRelayData);
+  }
+
+  /** Returns true if a {@link #visit} found a lease that is live at that second since 2000. */
+  boolean hasFoundLiveLease(long now) {
+    return lastValidEnd > now;
+  }
+
+  /** Returns true if the {@link #timeline} omits a period that a matching client had no line in. */
+  boolean hasOmittedPeriodWithoutRelayData() {
+    return Stream.concat(matchedClients.stream(), stored.values().stream())
+        .anyMatch(clientsWithoutRelayData::contains);
+  }
+
   /** Visits each stored lease that matches, including expired ones. */
   void visit(BindingSearch bindings, BindingSearch.Visitor visitor) {
     // A lease is reported for the first key that matches it, so no set of results is needed.
@@ -83,6 +108,7 @@ final class LeaseSearch {
           if (stored.size() <= SubscriberTimelineReader.LEASES_MAX) {
             stored.put(lease.stored().key(), binding.key().client());
           }
+          lastValidEnd = Math.max(lastValidEnd, lease.stored().validEnd());
           return visitor.visit(binding, lease);
         };
     for (SearchKey key : keys) {
@@ -93,9 +119,11 @@ final class LeaseSearch {
         searched.add(key);
       }
     }
-    if (needsScan()) {
-      bindings.containing(
-          patterns(keys.stream().filter(SearchKey.Scanned.class::isInstance)), once);
+    List<SearchKey> scanned = keys.stream().filter(SearchKey.Scanned.class::isInstance).toList();
+    if (scanned.stream().anyMatch(key -> key.patterns().isEmpty())) {
+      bindings.all(once);
+    } else if (!scanned.isEmpty()) {
+      bindings.containing(patterns(scanned.stream()), once);
     }
   }
 
@@ -107,7 +135,8 @@ final class LeaseSearch {
     if (address().isPresent()) {
       return view.timeline(address().orElseThrow(), from, to);
     }
-    SubscriberTimelineReader reader = view.subscriberTimeline(this::matches);
+    SubscriberTimelineReader reader =
+        view.subscriberTimeline(period -> matchesAndNote(period, from, to));
     stored.forEach(reader::add);
     reader.scan(patterns(keys.stream()), from, to, pacer::onRow);
     return reader.read(from, to);
@@ -132,6 +161,23 @@ final class LeaseSearch {
       }
     }
     return patterns;
+  }
+
+  private boolean matchesAndNote(Period period, long from, long to) {
+    boolean isMatch = matches(period);
+    Duid client = period.binding().client();
+    if (isMatch) {
+      addBounded(matchedClients, client);
+    } else if (period.relayData().isEmpty() && period.since() <= to && period.until() >= from) {
+      addBounded(clientsWithoutRelayData, client);
+    }
+    return isMatch;
+  }
+
+  private static void addBounded(Set<Duid> clients, Duid client) {
+    if (clients.size() < CLIENTS_MAX) {
+      clients.add(client);
+    }
   }
 
   private boolean matches(Period period) {

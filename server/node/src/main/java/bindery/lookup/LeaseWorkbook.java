@@ -84,8 +84,7 @@ public final class LeaseWorkbook {
     file.sheet.width(0, LABEL_COLUMN_CHARS);
     file.sheet.width(1, LABEL_COLUMN_CHARS);
     LookupSummary summary = question.summary();
-    summary
-        .getWarningsList()
+    LeaseColumns.warnings(summary)
         .forEach(text -> file.addRow(file.sheet, List.of("Warning: " + escape(text))));
     if (summary.getTruncated()) {
       file.addRow(file.sheet, List.of("Warning: there are more results than this file has"));

@@ -93,6 +93,8 @@ public final class LookupAudit {
       case SUBSCRIBER_ID -> "subscriber-id " + IdentifierText.strip(request.getSubscriberId());
       case HOSTNAME -> "hostname " + IdentifierText.strip(request.getHostname());
       case ANY -> "any " + IdentifierText.strip(request.getAny());
+      case MATCH -> "match " + IdentifierText.strip(request.getMatch());
+      case RELAY -> "relay " + IdentifierText.strip(request.getRelay());
       case KEY_NOT_SET -> "";
     };
   }

@@ -13,7 +13,7 @@ record LookupQuestion(String subject, String time, String certainty, LookupSumma
     return new LookupQuestion(
         "Current or last leases of " + searched(request),
         LeaseColumns.time(summary.getTime()),
-        summary.getWarningsCount() > 0 || summary.getTruncated()
+        !LeaseColumns.warnings(summary).isEmpty() || summary.getTruncated()
             ? "leases may be missing"
             : "certain",
         summary);
@@ -38,6 +38,9 @@ record LookupQuestion(String subject, String time, String certainty, LookupSumma
 
   private static String certaintyOf(LeaseHistoryResponse history) {
     List<HoldingPeriod> periods = history.getPeriodsList();
+    if (history.getSummary().getRelayDataWarningsCount() > 0) {
+      return "leases without relay data may be missing";
+    }
     if (history.getUnknownCount() == 0 && !history.getSummary().getTruncated()) {
       long clients =
           periods.stream().map(period -> period.getHolder().getClient()).distinct().count();

@@ -2,6 +2,7 @@ package bindery.lookup;
 
 import bindery.model.Bytes;
 import bindery.model.Duid;
+import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.RemoteId;
 import bindery.store.row.StoredLease;
@@ -20,8 +21,16 @@ sealed interface SearchKey {
 
   boolean matches(BindingDetails binding, StoredLease lease);
 
-  /** Every matching binding row and history record contains one of these, ignoring ASCII case. */
+  /**
+   * Every matching binding row and history record contains one of these, ignoring ASCII case. Empty
+   * if any row may match, which only a key that never searches the history may return.
+   */
   List<Bytes> patterns();
+
+  /** Returns true if the key names a line or relay, and so misses leases without relay data. */
+  default boolean needsRelayData() {
+    return false;
+  }
 
   /** A key whose leases are found through an index. */
   sealed interface Indexed extends SearchKey {
@@ -30,7 +39,8 @@ sealed interface SearchKey {
   }
 
   /** A key that needs a scan of all bindings. */
-  sealed interface Scanned extends SearchKey {}
+  sealed interface Scanned extends SearchKey
+      permits ByHardwareAddress, ByRelayOption, ByLinkAddress, ByHostname, PartialValue {}
 
   /** Matches the leases that contain a prefix or are part of it. An address has length 128. */
   record ByPrefix(Ipv6Prefix prefix) implements Indexed {
@@ -79,6 +89,11 @@ sealed interface SearchKey {
 
   record ByRemoteId(RemoteId id) implements Indexed {
     @Override
+    public boolean needsRelayData() {
+      return true;
+    }
+
+    @Override
     public String description() {
       return "remote-ID " + IdentifierText.format(id);
     }
@@ -101,6 +116,11 @@ sealed interface SearchKey {
 
   /** Matches a remote-ID with any enterprise number. */
   record ByBareRemoteId(Bytes id) implements Indexed {
+    @Override
+    public boolean needsRelayData() {
+      return true;
+    }
+
     @Override
     public String description() {
       return "remote-ID *:" + IdentifierText.format(id);
@@ -148,7 +168,7 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return ClientIdentifiers.of(binding).hasHardwareAddress(address);
+      return ClientIdentifiers.of(binding).anyHardwareAddress(address::equals);
     }
 
     @Override
@@ -165,6 +185,11 @@ sealed interface SearchKey {
   /** Matches an option of any of the client's relays. */
   record ByRelayOption(String name, int code, Bytes data) implements Scanned {
     @Override
+    public boolean needsRelayData() {
+      return true;
+    }
+
+    @Override
     public String description() {
       return name + " " + IdentifierText.format(data);
     }
@@ -180,6 +205,56 @@ sealed interface SearchKey {
       ByteBuffer option = ByteBuffer.allocate(2 * Short.BYTES + data.size());
       option.putShort((short) code).putShort((short) data.size()).put(data.toArray());
       return List.of(Bytes.wrap(option.array()));
+    }
+  }
+
+  record ByRelayId(Duid relay) implements Indexed {
+    @Override
+    public boolean needsRelayData() {
+      return true;
+    }
+
+    @Override
+    public String description() {
+      return "relay-ID " + relay;
+    }
+
+    @Override
+    public boolean matches(BindingDetails binding, StoredLease lease) {
+      return binding.relayIds().contains(relay);
+    }
+
+    @Override
+    public boolean search(BindingSearch search, Visitor visitor) {
+      return search.byRelayId(relay, visitor);
+    }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(relay.octets());
+    }
+  }
+
+  /** Matches the link-address of any of the client's relays. */
+  record ByLinkAddress(Ipv6Address address) implements Scanned {
+    @Override
+    public boolean needsRelayData() {
+      return true;
+    }
+
+    @Override
+    public String description() {
+      return "link-address " + address;
+    }
+
+    @Override
+    public boolean matches(BindingDetails binding, StoredLease lease) {
+      return ClientIdentifiers.of(binding).hasLinkAddress(address);
+    }
+
+    @Override
+    public List<Bytes> patterns() {
+      return List.of(Bytes.wrap(address.toArray()));
     }
   }
 

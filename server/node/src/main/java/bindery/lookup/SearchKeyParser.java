@@ -51,6 +51,8 @@ final class SearchKeyParser {
           case SUBSCRIBER_ID -> subscriberIds(clean(request.getSubscriberId(), "subscriber-id"));
           case HOSTNAME -> hostnames(clean(request.getHostname(), "host name"));
           case ANY -> parseAny(clean(request.getAny(), "value"));
+          case MATCH -> List.of(new PartialValue(clean(request.getMatch(), "text")));
+          case RELAY -> relays(clean(request.getRelay(), "relay"));
           case KEY_NOT_SET ->
               throw LookupException.invalid("the request has nothing to search for");
         };
@@ -64,6 +66,11 @@ final class SearchKeyParser {
                       + " octets after the enterprise number)"));
     }
     return keys.stream().distinct().toList();
+  }
+
+  /** Returns true if the request names one subscriber exactly, as a search of the history must. */
+  static boolean isExact(FindLeasesRequest request) {
+    return !request.hasMatch() && !request.hasRelay();
   }
 
   /** Parses an address or a prefix; an address has length 128. */
@@ -205,6 +212,26 @@ final class SearchKeyParser {
     return IdentifierText.parseTextOrHex(text).stream()
         .filter(id -> id.size() <= BARE_REMOTE_ID_SIZE_MAX)
         .toList();
+  }
+
+  private static List<SearchKey> relays(String text) {
+    List<SearchKey> keys = new ArrayList<>();
+    for (SearchKey key :
+        IPV4.matcher(text).matches() ? List.<SearchKey>of() : addressesAndClients(text)) {
+      if (key instanceof SearchKey.ByClient duid) {
+        keys.add(new SearchKey.ByRelayId(duid.client()));
+      } else if (key instanceof SearchKey.ByPrefix address && address.prefix().length() == 128) {
+        keys.add(new SearchKey.ByLinkAddress(address.prefix().address()));
+      }
+    }
+    if (keys.isEmpty()) {
+      throw LookupException.invalid(
+          "not a relay-ID or link-address: \""
+              + IdentifierText.shorten(text)
+              + "\" (expected for example 0003000102005e1000aa or 2001:db8:a::1); bindery relay"
+              + " list shows the relays");
+    }
+    return keys;
   }
 
   private static List<SearchKey> interfaceIds(String text) {

@@ -10,6 +10,8 @@ async function* lines(response) {
   }
 }
 
+export const warnings = (summary) => [...summary.warnings, ...summary.relay_data_warnings];
+
 // Returns the last message, which has the summary or file, and passes every message to onMessage. Aborting
 // the signal closes the connection, which stops the node's scan.
 export async function lookup(endpoint, parameters, signal, onMessage = () => {}) {

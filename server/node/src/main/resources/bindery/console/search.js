@@ -1,9 +1,9 @@
 // Runs the search form, and shows its progress and results.
 
-import { badge, byId, detail, element, errorNotice, link, note, notice, smallButton, table, update, warningNotice } from "./dom.js";
+import { badge, byId, detail, element, errorNotice, identifier, link, note, notice, smallButton, table, update, warningNotice } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
 import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
-import { lookup } from "./lookup.js";
+import { lookup, warnings } from "./lookup.js";
 import { readUrl, writeUrl } from "./search-url.js";
 import { saveButton } from "./spreadsheet.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
@@ -14,17 +14,25 @@ const KIND = /^(MAC |hardware |host )?\S+/;
 
 const form = byId("search-form");
 const valueInput = byId("search-value");
+const keySelect = byId("search-key");
 const progress = byId("search-progress");
 const statusArea = byId("search-status");
 const results = byId("search-results");
 
+// The keys are the values of the select element, and of "by" in the URL.
+const PLACEHOLDERS = {
+  "": valueInput.placeholder,
+  match: "Part of a line, host name or MAC address",
+  relay: "Relay-ID or link-address",
+};
+
 let running = new AbortController();
-let searched = "";
+let searched = { find: "", by: "" };
 let hasReadUrl = false;
 
 function historyButton(text, subject) {
   const button = smallButton(text, () => {
-    openTimeline({ find: searched, history: subject });
+    openTimeline({ ...searched, history: subject });
     byId("timeline-title").focus();
   });
   button.ariaLabel = `${text} of ${subject}`;
@@ -41,6 +49,11 @@ function validity(lease) {
   ];
 }
 
+function nextHopCell({ next_hop: hop }) {
+  const isFault = hop.reason === "NO_RELAY_DATA" || hop.reason === "INVALID_PEER";
+  return [hop.address ? identifier(hop.address) : badge(isFault ? "bad" : "neutral", "none"), detail(hop.description)];
+}
+
 const leaseCell = ({ lease }) => [leaseName(lease), detail(historyButton("History", lease))];
 
 const LAST_COLUMNS = [
@@ -54,6 +67,7 @@ const COLUMNS = [
   { title: "Lease", cell: leaseCell },
   { title: "Client", cell: clientCell },
   ...LOCATION_COLUMNS,
+  { title: "Next hop", cell: nextHopCell },
   { title: "Valid until (UTC)", cell: validity },
 ];
 
@@ -74,13 +88,13 @@ function showProgress(scan) {
 function describe(interpretations, matched) {
   if (matched.length > 0) return matched.join(" or ");
   if (interpretations.length === 1) return interpretations[0];
-  return `${searched} (as ${[...new Set(interpretations.map((text) => text.match(KIND)[0]))].join(", ")})`;
+  return `${searched.find} (as ${[...new Set(interpretations.map((text) => text.match(KIND)[0]))].join(", ")})`;
 }
 
 function showSummary({ summary, matched, last_periods: last }, count, interpretations) {
   const sentence = last.length > 0 ? (...parts) => notice("accent", ...parts, " The last known one is below.") : note;
   // After a warning, an empty result does not prove that there is no such lease.
-  const isUncertain = count === 0 && summary.warnings.length > 0;
+  const isUncertain = count === 0 && warnings(summary).length > 0;
   let found = count === 0 ? "No current lease" : plural(count, "lease");
   if (isUncertain) found = "No lease found";
   if (summary.truncated) found = `The first ${found}`;
@@ -88,14 +102,23 @@ function showSummary({ summary, matched, last_periods: last }, count, interpreta
     sentence(`${found} for `, element("bdi", "", describe(interpretations, matched)), ".",
       isUncertain ? " The data may be incomplete." : "",
       summary.truncated ? " Use bindery lease find to list more." : ""),
-    ...summary.warnings.map(warningNotice));
+    ...warnings(summary).map(warningNotice));
+}
+
+const isAddressOrPrefix = (interpretation) => /^(address|prefix) /.test(interpretation);
+
+function matchButton(value) {
+  return element("p", "actions", smallButton("Search for it as a part of a value", () => {
+    fillForm({ find: value, by: "match" });
+    search({ find: value, by: "match" });
+    valueInput.focus();
+  }));
 }
 
 // A typed address can have been in another prefix than today, or be held by nobody now.
 function timelineSubject(value, leases, interpretations) {
-  const isAddressOrPrefix = interpretations.some((reading) => /^(address|prefix) /.test(reading));
   const isOneClient = leases.every((lease) => lease.holder.client === leases[0].holder.client);
-  if (isAddressOrPrefix && (interpretations.length === 1 || leases.length === 0)) {
+  if (interpretations.some(isAddressOrPrefix) && (interpretations.length === 1 || leases.length === 0)) {
     return isOneClient || !value.includes("/") ? value : "";
   }
   return isOneClient && leases.length > 0 ? leases[0].lease : "";
@@ -110,12 +133,12 @@ function clear() {
 
 // Takes the fields of the URL.
 async function search(fields) {
-  const value = fields.find;
+  const { find: value, by } = fields;
   clear();
-  searched = value;
+  searched = { find: value, by };
   writeUrl(fields);
   const [, address, loggedTime, typedTime] = value.match(ADDRESS_AND_TIME) ?? [];
-  if (address) {
+  if (address && by === "") {
     // Today's holder is not shown, because it could be mistaken for the answer.
     openTimeline({ find: value, history: address, from: fields.from || loggedTime || typedTime, to: fields.to ?? "" });
     return;
@@ -126,7 +149,7 @@ async function search(fields) {
   const interpretations = [];
   showProgress();
   try {
-    const parameters = { any: value, include_last: true };
+    const parameters = { [by || "any"]: value, include_last: true };
     const outcome = await lookup("leases", parameters, request.signal, (message) => {
       interpretations.push(...message.interpretations);
       if (message.progress) showProgress(message.progress);
@@ -138,8 +161,10 @@ async function search(fields) {
     if (outcome.last_periods.length > 0) results.replaceChildren(table(LAST_COLUMNS, outcome.last_periods));
     if (results.hasChildNodes()) {
       statusArea.append(element("p", "actions",
-        interpretations.length > 1 ? historyButton("Subscriber history", value) : "",
+        by === "" && interpretations.length > 1 ? historyButton("Subscriber history", value) : "",
         saveButton("leases", parameters, request.signal)));
+    } else if (by === "" && !interpretations.every(isAddressOrPrefix)) {
+      statusArea.append(matchButton(value));
     }
     const subject = fields.history || timelineSubject(value, leases, interpretations);
     if (subject) openTimeline({ ...fields, history: subject });
@@ -150,17 +175,29 @@ async function search(fields) {
   }
 }
 
+function showPlaceholder() {
+  valueInput.placeholder = PLACEHOLDERS[keySelect.value];
+}
+
+function fillForm({ find, by }) {
+  valueInput.value = find;
+  keySelect.value = by;
+  showPlaceholder();
+}
+
 function searchFromUrl() {
   const fields = readUrl();
   if (fields.find === "" || form.querySelector("fieldset").disabled) return;
-  valueInput.value = fields.find;
+  if (!Object.hasOwn(PLACEHOLDERS, fields.by)) fields.by = "";
+  fillForm(fields);
   search(fields);
 }
 
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  search({ find: valueInput.value.trim() });
+  search({ find: valueInput.value.trim(), by: keySelect.value });
 });
+keySelect.addEventListener("change", showPlaceholder);
 byId("search-cancel").addEventListener("click", () => {
   running.abort();
   statusArea.replaceChildren(notice("warn", "Search cancelled. The results are incomplete."));
@@ -170,7 +207,7 @@ addEventListener("hashchange", searchFromUrl);
 // The browser may keep the page in memory for its Back button.
 addEventListener("pagehide", () => {
   clear();
-  form.reset();
+  fillForm({ find: "", by: "" });
   hasReadUrl = false;
 });
 

@@ -3,7 +3,7 @@
 import { badge, byId, detail, element, errorNotice, identifier, note, notice, table, warningNotice } from "./dom.js";
 import { dateTime } from "./format.js";
 import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
-import { lookup } from "./lookup.js";
+import { lookup, warnings } from "./lookup.js";
 import { writeUrl } from "./search-url.js";
 import { saveButton } from "./spreadsheet.js";
 import { timelineChart } from "./timeline-chart.js";
@@ -14,7 +14,7 @@ const section = byId("timeline");
 const statusArea = byId("timeline-status");
 
 let subject = "";
-let searched = "";
+let searched = {};
 let running = new AbortController();
 
 const time = (seconds) => element("time", "", dateTime(seconds));
@@ -104,7 +104,9 @@ function answer(history) {
     const isPartial = !isSecond && history.unknown.length > 0;
     return notice(isPartial ? "warn" : "accent", when, held, names, ".", isPartial ? " Part of that time is unknown." : "");
   }
-  if (history.vacant.length > 0 && history.unknown.length === 0) return notice("", when, vacant);
+  if (history.vacant.length > 0 && history.unknown.length === 0) {
+    return history.summary.relay_data_warnings.length > 0 ? notice("warn", when, "no lease was found.") : notice("", when, vacant);
+  }
   const reasons = history.unknown.map((interval) => interval.description).join("; ");
   return notice("warn", when, `the ${noun} is unknown: ${reasons}.`,
     ...(history.periods.length > 0 ? [` The last known ${noun} is `, names, "."] : []));
@@ -123,7 +125,7 @@ async function load() {
   const { signal } = running;
   const from = byId("timeline-from").value.trim();
   const to = byId("timeline-to").value.trim();
-  writeUrl({ find: searched, history: subject, from, to });
+  writeUrl({ ...searched, history: subject, from, to });
   const request = (times) => ({ "search.any": subject, ...(times.from && !times.to ? { at: times.from } : times) });
   statusArea.replaceChildren(note("Reading the history"));
   try {
@@ -131,14 +133,14 @@ async function load() {
     const seconds = from === "" ? Infinity : history.to - history.from + 1;
     // "5m ago" would mean another time in a shared URL or a saved file.
     const fixed = { from: from && isoTime(history.from), to: (from || to) && seconds > 1 ? isoTime(history.to) : "" };
-    writeUrl({ find: searched, history: subject, ...fixed });
+    writeUrl({ ...searched, history: subject, ...fixed });
     const all = intervals(history);
-    const { truncated, warnings } = history.summary;
+    const { truncated } = history.summary;
     statusArea.replaceChildren(
       seconds <= MINUTE_SECONDS ? answer(history) : "",
       from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
       truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
-      ...warnings.map(warningNotice),
+      ...warnings(history.summary).map(warningNotice),
       element("p", "actions", saveButton("history", request({ ...fixed, to: isoTime(history.to) }), signal)));
     if (seconds > 1) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
     byId("timeline-table").append(table(columns(history), rows(all).reverse()));
@@ -153,8 +155,8 @@ byId("timeline-form").addEventListener("submit", (event) => {
 });
 
 // Takes the fields of the URL. Without times, it keeps those in the form.
-export function openTimeline({ find, history, from, to }) {
-  searched = find;
+export function openTimeline({ find, by = "", history, from, to }) {
+  searched = { find, by };
   subject = history;
   if (from || to) [byId("timeline-from").value, byId("timeline-to").value] = [from, to];
   section.querySelector("h3 .id").textContent = subject;

@@ -6,17 +6,14 @@ import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.UnknownInterval;
 import bindery.v1.VacantInterval;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Formats a lease's history as one timeline, oldest first. In the table, an unknown time within a
- * holder's period is a note below that holder, and adjacent unknown times share a row.
+ * Formats a lease's history as a table, oldest first. An unknown time within a holder's period is a
+ * note below that holder, and adjacent unknown times share a row.
  */
 final class HistoryOutput {
   private HistoryOutput() {}
@@ -150,53 +147,5 @@ final class HistoryOutput {
 
   private static List<String> cells(String client, long from, long until) {
     return List.of(LeaseColumns.time(from), LeaseColumns.time(until), client, "-");
-  }
-
-  /** Returns one object for each period, unknown time and vacant time. */
-  static List<ObjectNode> json(LeaseHistoryResponse history) {
-    List<Line<ObjectNode>> lines = new ArrayList<>();
-    history
-        .getPeriodsList()
-        .forEach(period -> lines.add(new Line<>(period.getSince(), json(period))));
-    history
-        .getUnknownList()
-        .forEach(unknown -> lines.add(new Line<>(unknown.getFrom(), json(unknown))));
-    for (VacantInterval vacant : history.getVacantList()) {
-      ObjectNode json = json("nobody", vacant.getFrom(), LeaseColumns.time(vacant.getUntil()));
-      lines.add(new Line<>(vacant.getFrom(), json));
-    }
-    return sorted(lines);
-  }
-
-  private static ObjectNode json(HoldingPeriod period) {
-    ObjectNode json =
-        json(
-                "held",
-                period.getSince(),
-                period.hasUntil() ? LeaseColumns.time(period.getUntil()) : null)
-            .put("may_start_earlier", period.getMayStartEarlier())
-            .put("may_end_earlier", period.getMayEndEarlier())
-            .put("end", endReason(period))
-            .put("lease", period.getLease())
-            .put("kind", LeaseColumns.kind(period.getKind()));
-    LeaseFields.put(json, period.getHolder());
-    LeaseFields.putList(json, "sources", period.getSourcesList());
-    return json.put("uncertain", period.getUncertain())
-        .put("line_assumed", period.getLineAssumed());
-  }
-
-  private static ObjectNode json(UnknownInterval unknown) {
-    return json("unknown", unknown.getFrom(), LeaseColumns.time(unknown.getUntil()))
-        .put("reason", unknown.getReason().name().toLowerCase(Locale.ROOT))
-        .put("source", unknown.getSource())
-        .put("description", unknown.getDescription());
-  }
-
-  private static ObjectNode json(String type, long from, @Nullable String until) {
-    return JsonNodeFactory.instance
-        .objectNode()
-        .put("type", type)
-        .put("from", LeaseColumns.time(from))
-        .put("until", until);
   }
 }

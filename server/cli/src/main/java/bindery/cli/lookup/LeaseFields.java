@@ -3,11 +3,10 @@ package bindery.cli.lookup;
 import bindery.cli.print.BindingCsvWriter;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
+import bindery.lookup.LookupJson;
 import bindery.model.VisibleText;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseHolder;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -30,38 +29,7 @@ final class LeaseFields {
 
   /** Returns one line without control characters. */
   static String json(FoundLease lease) {
-    ObjectNode object = JsonNodeFactory.instance.objectNode();
-    object.put("lease", lease.getLease()).put("kind", LeaseColumns.kind(lease.getKind()));
-    put(object, lease.getHolder());
-    object
-        .put("iaid", Integer.toUnsignedLong(lease.getIaid()))
-        .put("cltt", LeaseColumns.time(lease.getCltt()))
-        .put(
-            "preferred_until",
-            lease.hasPreferredEnd() ? LeaseColumns.time(lease.getPreferredEnd()) : null)
-        .put("valid_until", lease.hasValidEnd() ? LeaseColumns.time(lease.getValidEnd()) : null)
-        .put("expired", lease.getExpired());
-    putList(object, "sources", lease.getSourcesList());
-    object.put("registered", lease.getRegistered());
-    return VisibleText.of(object.toString());
-  }
-
-  static void put(ObjectNode object, LeaseHolder holder) {
-    object
-        .put("client", holder.getClient())
-        .put("hardware_address", holder.getHardwareAddress())
-        .put("hostname", holder.getHostname())
-        .put("link", holder.getLink())
-        .put("link_address", holder.getLinkAddress());
-    putList(object, "relay_ids", holder.getRelayIdsList());
-    putList(object, "remote_ids", holder.getRemoteIdsList());
-    putList(object, "interface_ids", holder.getInterfaceIdsList());
-    putList(object, "subscriber_ids", holder.getSubscriberIdsList());
-    object.put("modem_address", holder.getModemAddress());
-  }
-
-  static void putList(ObjectNode object, String key, List<String> values) {
-    values.forEach(object.putArray(key)::add);
+    return VisibleText.of(LookupJson.lease(lease).toString());
   }
 
   /**

@@ -11,9 +11,13 @@ import bindery.v1.FoundLease;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
+import bindery.v1.NextHop;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -21,9 +25,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "find",
     description = {
-      "Finds leases by address, prefix, DUID, MAC address, line identifier or host name. If none is current, the table shows the last one.",
+      "Finds leases by address, prefix, DUID, MAC address, line identifier or host name, and shows their next hop. If none is current, the table shows the last one.",
       "If a value can be read in several ways, all are searched. A search by MAC address,"
-          + " interface-id, subscriber-id or host name scans all bindings at low priority."
+          + " interface-id, subscriber-id, host name, link-address or --match scans all bindings at low priority."
     },
     footer = {
       "",
@@ -31,14 +35,31 @@ import picocli.CommandLine.Option;
           + " nothing was found while a source is silent, in its first resync, or has a warning about missing leases.",
       "",
       "Example: bindery lease find 02:00:5e:20:00:0b",
-      "Example: bindery lease find --interface-id ge-0/0/7 -o json"
+      "Example: bindery lease find --interface-id ge-0/0/7 -o json",
+      "Example: bindery lease find --match fritz"
     })
 final class LeaseFindCommand extends SearchCommand {
+  // A node of version 0.6.0 or older does not see the newer keys, and refuses with this message.
+  private static final String UNKNOWN_KEY = "the request has nothing to search for";
+
   enum Format {
     table,
     json,
     csv
   }
+
+  @Option(
+      names = "--match",
+      paramLabel = "TEXT",
+      description =
+          "Searches for a part of a line identifier, host name or MAC address, in any letter case.")
+  private @Nullable String match;
+
+  @Option(
+      names = "--relay",
+      paramLabel = "RELAY",
+      description = "Lists the leases of a relay, by its relay-ID or link-address.")
+  private @Nullable String relay;
 
   @Option(names = "--expired", description = "Also shows expired leases that are still stored.")
   private boolean includesExpired;
@@ -55,13 +76,20 @@ final class LeaseFindCommand extends SearchCommand {
   }
 
   @Override
+  Map<String, Optional<String>> arguments() {
+    Map<String, Optional<String>> arguments = super.arguments();
+    arguments.put("--match", Optional.ofNullable(match));
+    arguments.put("--relay", Optional.ofNullable(relay));
+    return arguments;
+  }
+
+  @Override
   ExitCode run() throws CommandException, InterruptedException {
-    FindLeasesRequest request =
-        toSearch()
-            .setIncludeExpired(includesExpired)
-            .setIncludeLast(format == Format.table)
-            .build();
-    LeasesResponse found = request(true, (client, onProgress) -> client.find(request, onProgress));
+    FindLeasesRequest.Builder request =
+        toSearch().setIncludeExpired(includesExpired).setIncludeLast(format == Format.table);
+    Optional.ofNullable(match).ifPresent(request::setMatch);
+    Optional.ofNullable(relay).ifPresent(request::setRelay);
+    LeasesResponse found = find(request.build());
     List<FoundLease> leases = found.getLeasesList();
     switch (format) {
       case table -> {
@@ -78,11 +106,30 @@ final class LeaseFindCommand extends SearchCommand {
     return report(found);
   }
 
+  private LeasesResponse find(FindLeasesRequest request)
+      throws CommandException, InterruptedException {
+    try {
+      return request(true, (client, onProgress) -> client.find(request, onProgress));
+    } catch (CommandException e) {
+      if (!UNKNOWN_KEY.equals(e.getMessage())) {
+        throw e;
+      }
+      throw new CommandException(
+          ExitCode.ERROR,
+          "the node does not support "
+              + (request.hasMatch() ? "--match" : "--relay")
+              + ", because it runs version 0.6.0 or older; upgrade it, or name an upgraded node with"
+              + " --server",
+          e);
+    }
+  }
+
   private void printTable(List<FoundLease> leases) {
     try (TableWriter table = table("LEASE", "CLIENT", "LINK", "VALID UNTIL")) {
       // Host names belong to leases, but the details are printed once for each client.
       Set<String> hostnames = new LinkedHashSet<>();
       long lastSeen = Long.MIN_VALUE;
+      int first = 0;
       for (int i = 0; i < leases.size(); i++) {
         FoundLease lease = leases.get(i);
         lastSeen = Math.max(lastSeen, lease.getCltt());
@@ -102,9 +149,32 @@ final class LeaseFindCommand extends SearchCommand {
               List.of("last seen " + LeaseColumns.time(lastSeen)),
               lease.getHolder().toBuilder().setHostname(String.join(", ", hostnames)).build(),
               lease.getSourcesList());
+          printNextHops(leases.subList(first, i + 1), table);
+          first = i + 1;
           hostnames.clear();
           lastSeen = Long.MIN_VALUE;
         }
+      }
+    }
+  }
+
+  // One line is enough if a client's leases agree. Otherwise each line names its lease.
+  private static void printNextHops(List<FoundLease> leases, TableWriter table) {
+    boolean isShared = leases.stream().map(FoundLease::getNextHop).distinct().count() == 1;
+    for (FoundLease lease : isShared ? leases.subList(0, 1) : leases) {
+      NextHop hop = lease.getNextHop();
+      String subject = isShared ? "" : " for " + lease.getLease();
+      if (lease.hasNextHop()) {
+        table.detail(
+            List.of(
+                hop.getAddress().isEmpty()
+                    ? "no next hop" + subject + ": " + hop.getDescription()
+                    : "next hop "
+                        + hop.getAddress()
+                        + subject
+                        + " ("
+                        + hop.getDescription()
+                        + ")"));
       }
     }
   }
@@ -123,6 +193,15 @@ final class LeaseFindCommand extends SearchCommand {
         && one.getSourcesList().equals(other.getSourcesList());
   }
 
+  // No part of an address can be searched for, and a value that matched is not a part.
+  private boolean mayBePartial(LeasesResponse found) {
+    return match == null
+        && relay == null
+        && found.getMatchedCount() == 0
+        && !found.getInterpretationsList().stream()
+            .allMatch(text -> text.startsWith("address ") || text.startsWith("prefix "));
+  }
+
   private ExitCode report(LeasesResponse found) {
     LookupSummary summary = found.getSummary();
     printInterpretations(found.getInterpretationsList());
@@ -139,6 +218,9 @@ final class LeaseFindCommand extends SearchCommand {
           "omitted "
               + Plural.of(summary.getExpiredOmitted(), "expired lease")
               + "; add --expired to show expired leases");
+    }
+    if (isEmpty && mayBePartial(found)) {
+      printMessage("to search for a part of a line, host name or MAC address, use --match TEXT");
     }
     printWarnings(summary);
     if (summary.getTruncated()) {

@@ -6,6 +6,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
+import bindery.lookup.LookupJson;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
@@ -87,7 +88,7 @@ final class LeaseHistoryCommand extends SearchCommand {
           HistoryOutput.printTable(history, table);
         }
       }
-      case json -> HistoryOutput.json(history).forEach(out()::println);
+      case json -> LookupJson.timeline(history).forEach(out()::println);
     }
     out().flush();
     return report(history);

@@ -11,6 +11,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.ProgressLine;
 import bindery.command.TableWriter;
+import bindery.lookup.LeaseColumns;
 import bindery.v1.LookupSummary;
 import bindery.v1.ScanProgress;
 import java.io.IOException;
@@ -102,6 +103,6 @@ abstract class LookupCommand extends BaseCommand {
   }
 
   final void printWarnings(LookupSummary summary) {
-    summary.getWarningsList().forEach(warning -> printMessage("Warning: " + warning));
+    LeaseColumns.warnings(summary).forEach(warning -> printMessage("Warning: " + warning));
   }
 }

@@ -4,12 +4,12 @@ import bindery.command.Invocation;
 import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -72,8 +72,9 @@ abstract class SearchCommand extends LookupCommand {
     if (keys != 1) {
       throw usageError(
           (keys == 0 ? "nothing to search for" : "more than one thing to search for")
-              + " (expected one of VALUE, --remote-id, --interface-id, --subscriber-id and"
-              + " --hostname; quote a value that contains spaces)");
+              + " (expected one of "
+              + String.join(", ", arguments().keySet())
+              + "; quote a value that contains spaces)");
     }
     if (limit < 1) {
       throw usageError("--limit " + limit + " (expected 1 or more)");
@@ -87,10 +88,19 @@ abstract class SearchCommand extends LookupCommand {
     return request;
   }
 
+  /** Returns each argument that says what to search for, in help order; empty if not given. */
+  Map<String, Optional<String>> arguments() {
+    Map<String, Optional<String>> arguments = new LinkedHashMap<>();
+    arguments.put("VALUE", Optional.ofNullable(value()));
+    arguments.put("--remote-id", Optional.ofNullable(remoteId));
+    arguments.put("--interface-id", Optional.ofNullable(interfaceId));
+    arguments.put("--subscriber-id", Optional.ofNullable(subscriberId));
+    arguments.put("--hostname", Optional.ofNullable(hostname));
+    return arguments;
+  }
+
   private List<String> givenValues() {
-    return Stream.of(value(), remoteId, interfaceId, subscriberId, hostname)
-        .filter(Objects::nonNull)
-        .toList();
+    return arguments().values().stream().flatMap(Optional::stream).toList();
   }
 
   private @Nullable String value() {

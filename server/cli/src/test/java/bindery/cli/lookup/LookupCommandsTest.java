@@ -230,6 +230,19 @@ final class LookupCommandsTest {
     assertThat(uncertain.err()).contains("incomplete", "Warning: source kea is silent");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"--match", "--relay"})
+  void find_optionThatAnOlderNodeLacks_failsAndSaysWhy(String option) {
+    Status refusal =
+        Status.INVALID_ARGUMENT.withDescription("the request has nothing to search for");
+    script = out -> out.onError(refusal.asRuntimeException());
+
+    CommandRun run = run("lease", "find", option, "x");
+
+    assertThat(run.exit()).isEqualTo(1);
+    assertThat(run.err()).contains("the node does not support " + option);
+  }
+
   @Test
   void find_invalidArguments_exit2() {
     script =

@@ -12,6 +12,7 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
@@ -119,6 +120,15 @@ public final class BindingSearch {
         visitor);
   }
 
+  /** Visits the leases of the bindings with this relay-ID. */
+  public boolean byRelayId(Duid relay, Visitor visitor) {
+    return visitIndex(
+        ColumnFamily.RELAY,
+        Keys.relayPrefix(Keys.GLOBAL_SPACE, relay),
+        key -> Keys.parseRelay(key).binding(),
+        visitor);
+  }
+
   /** Visits the leases of the bindings with this remote-ID. */
   public boolean byRemoteId(RemoteId remote, Visitor visitor) {
     return visitIndex(
@@ -198,6 +208,19 @@ public final class BindingSearch {
       }
     }
     return true;
+  }
+
+  /**
+   * Returns the relay data that a leasequery answer has for a visited binding. Unlike that in its
+   * details, it is empty after a direct exchange.
+   */
+  public Bytes answeredRelayData(BindingKey key) {
+    byte[] row = readRow(reader, key);
+    EncodedClientData answer = new EncodedClientData();
+    answer.wrap(row, 0, row.length);
+    byte[] relayData = new byte[answer.relayDataSize()];
+    answer.copyRelayData(relayData, 0);
+    return Bytes.wrap(relayData);
   }
 
   /** Runs {@link BindingCensus#take} at {@code now}, in seconds since 2000. */

@@ -1,0 +1,135 @@
+package bindery.lookup;
+
+import static bindery.lookup.LookupFixture.ascii;
+import static bindery.lookup.LookupFixture.grant;
+import static bindery.lookup.LookupFixture.relayed;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.Exchange;
+import bindery.query.QueryStoreFixture;
+import bindery.v1.FindLeasesRequest;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.LookupSummary;
+import bindery.v1.NextHop;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what lookups say about leases without relay data: their warnings and their next hop. */
+final class MissingRelayDataTest {
+  private static final long START = QueryStoreFixture.NOW;
+  private static final String ALICE = "0003000102005e00530a";
+  private static final String ADDRESS = "2001:db8:a::a";
+  private static final String PREFIX = "3fff:0:0:100::/56";
+
+  private final LookupFixture fixture;
+
+  MissingRelayDataTest(@TempDir Path directory) {
+    fixture = LookupFixture.open(directory);
+  }
+
+  @AfterEach
+  void close() {
+    fixture.close();
+  }
+
+  private static FindLeasesRequest.Builder request() {
+    return FindLeasesRequest.newBuilder();
+  }
+
+  private static Exchange.Builder onLine(Exchange.Builder exchange) {
+    return relayed(exchange, new LookupFixture.Hop("2001:db8:a::1", Map.of(18, ascii("port-7"))));
+  }
+
+  private LeaseHistoryResponse history(FindLeasesRequest.Builder search, long at) {
+    return fixture.lookup.history(
+        LeaseHistoryRequest.newBuilder().setSearch(search).setAt("@" + at).build(),
+        LookupFixture.CALLER);
+  }
+
+  private List<String> warnings(FindLeasesRequest.Builder search) {
+    return fixture.find(search).getSummary().getRelayDataWarningsList();
+  }
+
+  private NextHop nextHop(String lease) {
+    return fixture.find(request().setAny(lease).setIncludeExpired(true)).getLeases(0).getNextHop();
+  }
+
+  @Test
+  void searchByLine_withoutACurrentLease_countsTheLiveLeasesWithoutRelayData() {
+    Exchange.Builder alice =
+        grant(ALICE, ADDRESS, PREFIX).addLeases(QueryStoreFixture.address("2001:db8:a::e", 1, 1));
+    fixture.store.feed(alice).heartbeat().at(START + 10).heartbeat();
+
+    for (FindLeasesRequest.Builder search :
+        List.of(
+            request().setAny("port-7"),
+            request().setInterfaceId("port-7"),
+            request().setSubscriberId("k-7"),
+            request().setRemoteId("32473:line-7"))) {
+      assertThat(history(search, START + 5).getSummary().getRelayDataWarningsList())
+          .isEqualTo(warnings(search))
+          .singleElement()
+          .asString()
+          .startsWith("2 live leases lack relay data");
+    }
+    assertThat(warnings(request().setRelay("2001:db8:a::1"))).hasSize(1);
+    // The commands derive their exit code from these, and it must stay the same.
+    LookupSummary summary = fixture.find(request().setMatch("port")).getSummary();
+    assertThat(summary.getWarningsList()).isEmpty();
+    assertThat(summary.getRelayDataWarningsList()).hasSize(1);
+    assertThat(history(request().setAny("port-7"), START + 5).getVacantList()).hasSize(1);
+  }
+
+  @Test
+  void search_thatNeedsNoRelayDataOrFindsTheLease_doesNotWarn() {
+    fixture.store.feed(onLine(grant(ALICE, PREFIX)));
+    assertThat(warnings(request().setAny("port-8"))).isEmpty();
+
+    fixture.store.feed(grant("00020000abcd02", ADDRESS));
+    assertThat(warnings(request().setAny("port-8"))).hasSize(1);
+    assertThat(warnings(request().setAny("port-7"))).isEmpty();
+    assertThat(warnings(request().setAny("2001:db8:a::99"))).isEmpty();
+    assertThat(warnings(request().setHostname("pc7"))).isEmpty();
+  }
+
+  @Test
+  void historyByLine_beforeTheLeaseGotRelayData_warns() {
+    fixture.store.feed(grant(ALICE, PREFIX)).heartbeat();
+    fixture.store.at(START + 10).feed(onLine(grant(ALICE, PREFIX)).setCltt(START + 10));
+    fixture.store.at(START + 20).heartbeat();
+    FindLeasesRequest.Builder line = request().setInterfaceId("port-7");
+
+    assertThat(history(line, START + 5).getSummary().getRelayDataWarningsList())
+        .singleElement()
+        .asString()
+        .contains("held a lease without relay data");
+    assertThat(history(line, START + 15).getSummary().getRelayDataWarningsList()).isEmpty();
+  }
+
+  @Test
+  void nextHop_followsWhatAnAnswerContains() {
+    fixture.store.feed(grant(ALICE, PREFIX));
+    assertThat(nextHop(PREFIX).getReason()).isEqualTo(NextHop.Reason.NO_RELAY_DATA);
+    assertThat(nextHop(PREFIX).getAddress()).isEmpty();
+
+    fixture.store.at(START + 1).feed(grant(ALICE, ADDRESS, PREFIX).setCltt(START + 1));
+    assertThat(nextHop(PREFIX).getAddress()).isEqualTo(ADDRESS);
+    assertThat(nextHop(ADDRESS).getReason()).isEqualTo(NextHop.Reason.ON_LINK);
+
+    fixture.store.at(START + 2).feed(onLine(grant(ALICE, ADDRESS, PREFIX)).setCltt(START + 2));
+    assertThat(nextHop(PREFIX).getAddress()).isEqualTo("fe80::1");
+
+    // After a direct exchange, the store keeps the line, but answers omit the relay data.
+    fixture.store.at(START + 3).feed(grant(ALICE, ADDRESS, PREFIX).setCltt(START + 3));
+    assertThat(fixture.leases(request().setInterfaceId("port-7"))).contains(PREFIX);
+    assertThat(nextHop(PREFIX).getAddress()).isEqualTo(ADDRESS);
+
+    fixture.store.at(START + 3_700).heartbeat();
+    assertThat(nextHop(PREFIX).getReason()).isEqualTo(NextHop.Reason.EXPIRED);
+  }
+}
