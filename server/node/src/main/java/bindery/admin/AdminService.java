@@ -204,7 +204,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
       SetSettingsRequest request, StreamObserver<SetSettingsResponse> response) {
     try (StoreView view = replica.store().view()) {
       // Members of an earlier level would store the setting but purge by another.
-      if (request.hasRetainHistorySeconds() && !view.rules().storesTimeline()) {
+      if (request.hasRetainHistorySeconds() && !view.rules().acceptsRetainHistory()) {
         response.onError(
             Status.FAILED_PRECONDITION
                 .withDescription(

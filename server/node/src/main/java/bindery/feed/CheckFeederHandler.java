@@ -138,7 +138,7 @@ final class CheckFeederHandler implements AutoCloseable {
       for (Feeder feeder : source.getFeedersList()) {
         if (feeder.getName().equals(request.getFeeder())) {
           addSession(source, feeder, response);
-        } else if (view.rules().provesHistory() && isEndedImport(source, feeder)) {
+        } else if (view.rules().tracksCoverage() && isEndedImport(source, feeder)) {
           // Older levels do not store which feeders are live, and two would trigger each other.
           addImportIfLatest(source, feeder, response);
         }

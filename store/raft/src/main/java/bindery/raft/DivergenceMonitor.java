@@ -111,7 +111,7 @@ final class DivergenceMonitor implements PeriodicTask {
 
   private CompletableFuture<?> forceResync(long start, Position lost) {
     try (StoreView view = parts.store.view()) {
-      if (!view.rules().repairsItself()) {
+      if (!view.rules().acceptsForcedResync()) {
         return CompletableFuture.completedFuture(null);
       }
     }

@@ -206,7 +206,7 @@ final class FeedEntryApplier {
               + source.getName()
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
-    if (first == 0 && rules.provesHistory() && group.getSourceClockMillis() != 0) {
+    if (first == 0 && rules.recordsServerClocks() && group.getSourceClockMillis() != 0) {
       ServerClock.observe(feeder, group.getSourceClockMillis(), stampMillis, time, rules);
     }
     startMarkingIfNeeded(source);
@@ -225,13 +225,13 @@ final class FeedEntryApplier {
       } else {
         Item item = group.getItems(i);
         gaps.beforeItem(source, feeder, item);
-        if (rules.provesHistory() && !item.hasExchange() && !item.hasUnchanged()) {
+        if (rules.tracksCoverage() && !item.hasExchange() && !item.hasUnchanged()) {
           coverage.beforeItem(source, feeder, item, isSweeping(source));
         }
         result = applyItem(item, prefetcher, i, source, feeder, sequence);
         feeder.setLastSequence(sequence);
         if (!item.hasCoverage()
-            || !rules.provesHistory()) { // it does not show that the server runs
+            || !rules.tracksCoverage()) { // it does not show that the server runs
           source.setLastItemMillis(time.unixMillis());
         }
         sessions.markSeen(feeder);
@@ -327,7 +327,7 @@ final class FeedEntryApplier {
         observer.recordHeartbeat(source.getId(), feeder.getId(), item.getAlive(), time.second());
         yield null;
       }
-      case COVERAGE -> rules.provesHistory() ? null : rejectedAsEmpty();
+      case COVERAGE -> rules.tracksCoverage() ? null : rejectedAsEmpty();
       case VOID -> null;
       case KIND_NOT_SET -> rejectedAsEmpty();
     };
@@ -339,7 +339,7 @@ final class FeedEntryApplier {
         source.getSyncGeneration(),
         feeder.getId(),
         sequence,
-        rules.provesHistory() ? CoverageTracker.stateOf(feeder, rules) : FeederState.UNKNOWN);
+        rules.tracksCoverage() ? CoverageTracker.stateOf(feeder, rules) : FeederState.UNKNOWN);
   }
 
   private ItemResult.@Nullable Builder applyUnchanged(

@@ -20,7 +20,6 @@ import bindery.log.v1.StepResult;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.job.JobCommandApplier;
 import bindery.store.apply.job.JobLimits;
-import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.ForcedResync;
 import bindery.store.apply.source.LeaseCounts;
@@ -44,8 +43,6 @@ import bindery.store.row.MetaKey;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Applies one Raft log entry to the store by adding its row changes to a write batch.
@@ -175,7 +172,7 @@ public final class LogEntryApplier {
     }
 
     private void forceResync(ForceResync request) {
-      if (rules.repairsItself()) {
+      if (rules.acceptsForcedResync()) {
         List<Source.Builder> sources =
             FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
         ForcedResync.apply(reader, batch, sources, request.getIncarnation(), time);
@@ -188,11 +185,11 @@ public final class LogEntryApplier {
     }
 
     private void removeFeeder(RemoveFeeder request) throws RefusedException {
-      if (!rules.provesHistory()) {
+      if (!rules.acceptsFeederRemoval()) {
         throw new RefusedException(
             Refusal.Code.NOT_SUPPORTED,
             "removing a feeder needs cluster level "
-                + LevelRules.LEVEL_OF_COVERAGE
+                + LevelRules.LEVEL_OF_FEEDER_REMOVAL
                 + "; run bindery upgrade finalize");
       }
       FeederSessions sessions = newSessions();
@@ -240,18 +237,18 @@ public final class LogEntryApplier {
       result.setLink(linkResult);
     }
 
-    private JobCommandApplier newJobApplier(LevelRules rules) {
+    private JobCommandApplier newJobApplier() {
       return new JobCommandApplier(reader, reader.topology(), jobLimits, rules, time);
     }
 
     private void step(Step request) {
-      JobCommandApplier jobApplier = newJobApplier(rules);
+      JobCommandApplier jobApplier = newJobApplier();
       result.setStep(jobApplier.step(request));
       jobApplier.writeTo(batch);
     }
 
     private void acceptSweep(AcceptSweep request) throws RefusedException {
-      JobCommandApplier jobApplier = newJobApplier(rules);
+      JobCommandApplier jobApplier = newJobApplier();
       Optional<StepResult> step = jobApplier.acceptSweep(request.getSource());
       if (step.isPresent()) {
         writeSourceResult(step.get(), jobApplier);
@@ -275,7 +272,7 @@ public final class LogEntryApplier {
       gaps.onRemoved(source);
       gaps.writeTo(batch);
       SyncMarks.deleteAll(reader, batch, source.getId());
-      JobCommandApplier jobApplier = newJobApplier(rules);
+      JobCommandApplier jobApplier = newJobApplier();
       writeSourceResult(jobApplier.startRemoval(source), jobApplier);
       if (rules.countsLeases()) {
         LeaseCounts.delete(batch, source.getId());
@@ -290,7 +287,8 @@ public final class LogEntryApplier {
 
     private void setCluster(SetCluster request) {
       if (request.getLevel() != 0) {
-        raiseLevel(rules, request.getLevel());
+        new UpgradeApplier(reader, batch, time, jobLimits, entryLimits)
+            .raiseLevel(rules, request.getLevel());
       }
       if (request.hasIdentity() && reader.get(MetaKey.IDENTITY) == null) {
         Identity identity = request.getIdentity();
@@ -300,69 +298,6 @@ public final class LogEntryApplier {
         Settings current = StoreSettings.read(reader);
         batch.put(MetaKey.SETTINGS, current.toBuilder().mergeFrom(request.getSettings()).build());
       }
-    }
-
-    private void raiseLevel(LevelRules before, long level) {
-      LevelRules after = new LevelRules(Math.max(before.level(), level), entryLimits);
-      startUpgradeJobs(before, after);
-      if (!before.storesHistory() && after.storesHistory()) {
-        HistoryCoverage.advance(reader, batch, HistoryCoverage.firstWholeSecond(reader, time));
-      }
-      if (!before.resetsCarriedIds() && after.resetsCarriedIds()) {
-        resetIdsOfRemovedSources();
-      }
-      if (before.storesTimeline() != after.storesTimeline()
-          || before.provesHistory() != after.provesHistory()) {
-        HistoryCoverage.startTimeline(reader, batch, time);
-      }
-      batch.put(MetaKey.LEVEL, after.level());
-    }
-
-    // Earlier levels kept these markers when a source was removed.
-    private void resetIdsOfRemovedSources() {
-      if (FeederSessions.readSources(reader).size()
-          < MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID)) {
-        CarriedIdTracker carried = new CarriedIdTracker(reader);
-        carried.resetUnused(binding -> false);
-        carried.writeTo(batch);
-      }
-    }
-
-    /** Starts the scans for a level that changes how leases are assigned to links. */
-    private void startUpgradeJobs(LevelRules before, LevelRules after) {
-      Set<Integer> all =
-          reader.topology().links().stream().map(Link::getId).collect(Collectors.toSet());
-      boolean usesNewParts = usesNewLinkParts(before, after);
-      boolean rehomes =
-          usesNewParts
-              || (!all.isEmpty() && !before.prefersLinkAddress() && after.prefersLinkAddress());
-      boolean recordsOutliers = !before.rehomesSelectively() && after.rehomesSelectively();
-      if (!rehomes && !recordsOutliers) {
-        return;
-      }
-      // Released programs run the first step for level 2 without the rules of any later level.
-      JobCommandApplier jobApplier =
-          newJobApplier(
-              usesNewParts || recordsOutliers
-                  ? after
-                  : new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits));
-      if (rehomes) {
-        var unused = jobApplier.startFullRehoming(all, Set.of());
-      }
-      if (recordsOutliers) {
-        jobApplier.startRecordingOutliers();
-      }
-      jobApplier.writeTo(batch);
-    }
-
-    private boolean usesNewLinkParts(LevelRules before, LevelRules after) {
-      Topology topology = reader.topology();
-      return (!before.matchesInterfaceIds()
-              && after.matchesInterfaceIds()
-              && topology.hasInterfaceIds())
-          || (!before.followsServerSubnet()
-              && after.followsServerSubnet()
-              && topology.links().stream().anyMatch(link -> link.getSubnetsCount() > 0));
     }
   }
 }

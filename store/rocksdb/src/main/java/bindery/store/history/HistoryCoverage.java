@@ -100,7 +100,7 @@ public final class HistoryCoverage {
 
   /** Returns the start of a lease's period, moved past the gap if it began at a wrong time. */
   static long periodStart(RowReader reader, LeaseRecord lease, long now) {
-    return lease.since() > now && MetaRowCodec.readRules(reader).repairsItself()
+    return lease.since() > now && MetaRowCodec.readRules(reader).rewindsClusterTime()
         ? Math.min(now, lastGapEnd(reader))
         : lease.since();
   }

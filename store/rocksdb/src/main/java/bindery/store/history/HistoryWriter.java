@@ -108,7 +108,7 @@ public final class HistoryWriter {
     long since = HistoryCoverage.periodStart(reader, lease, now);
     long until = Math.max(since, Math.min(endTime, lease.validEnd()));
     // Times have whole seconds, so a range of one second is exact.
-    boolean isUncertain = rules.provesHistory() && earliest < until - 1;
+    boolean isUncertain = rules.recordsUncertainEnds() && earliest < until - 1;
     LeasePeriod.Builder period =
         open.computeIfAbsent(binding.key(), unused -> newRecord(binding))
             .addPeriodsBuilder()
@@ -120,7 +120,7 @@ public final class HistoryWriter {
             .setReason(
                 lease.validEnd() < endTime && !isUncertain ? LeasePeriod.Reason.EXPIRED : reason)
             .setHostname(lease.hostname())
-            .setSource(rules.storesTimeline() ? lease.firstSource() : 0)
+            .setSource(rules.recordsPeriodSource() ? lease.firstSource() : 0)
             .setLineAssumed(lease.isLineAssumed());
     if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));

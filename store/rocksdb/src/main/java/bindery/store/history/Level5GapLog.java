@@ -20,7 +20,7 @@ final class Level5GapLog extends SourceGapLog {
 
   Level5GapLog(RowReader reader, LevelRules rules, ClusterTime time) {
     super(reader, time);
-    isEnabled = rules.storesTimeline();
+    isEnabled = rules.recordsSourceGaps();
   }
 
   @Override

@@ -46,7 +46,7 @@ public sealed class SourceGapLog permits Level5GapLog {
   }
 
   public static SourceGapLog of(RowReader reader, LevelRules rules, ClusterTime time) {
-    return rules.provesHistory()
+    return rules.tracksCoverage()
         ? new SourceGapLog(reader, time)
         : new Level5GapLog(reader, rules, time);
   }
@@ -103,7 +103,7 @@ public sealed class SourceGapLog permits Level5GapLog {
   void addRemoval(Source source) {
     SourceGap.Builder removal =
         gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId());
-    if (MetaRowCodec.readRules(reader).recordsAllSources()) {
+    if (MetaRowCodec.readRules(reader).recordsLastContactAtRemoval()) {
       removal.setLastItem(SourceActivity.lastContactMillis(source) / 1_000);
     }
     closed.add(removal.build());

@@ -133,7 +133,7 @@ public final class TimelineReader {
   }
 
   private boolean isConclusive(Period period, @Nullable Ipv6Prefix target) {
-    return rules.recordsContradictions()
+    return rules.trustsHoldersOwnSources()
         && (target == null || period.lease().prefix().contains(target))
         && !isTakenOver(period);
   }

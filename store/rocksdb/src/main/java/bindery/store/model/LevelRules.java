@@ -6,6 +6,9 @@ package bindery.store.model;
  * <p>Replicas of different versions must compute the same rows, so a rule never changes once its
  * level is released. A correction is a new rule of the next level.
  *
+ * <p>Each method decides one thing, so several methods can have the same level. The rules for the
+ * periods of history are in the subclasses of {@code LeasePeriodTracker} instead.
+ *
  * @param level the cluster level; 0 before the first entry
  * @param limits {@link EntryLimits#NONE} at the levels that enforce none
  */
@@ -17,6 +20,7 @@ public record LevelRules(long level, EntryLimits limits) {
   public static final int LEVEL_OF_MARKS = 5;
   public static final int LEVEL_OF_LINES = 6;
   public static final int LEVEL_OF_COVERAGE = 6;
+  public static final int LEVEL_OF_FEEDER_REMOVAL = 6;
   public static final int LEVEL_OF_REPAIRS = 6;
   public static final int LEVEL_OF_SERVER_ORDER = 7;
   public static final int LEVEL_OF_DOUBT = 8;
@@ -31,25 +35,43 @@ public record LevelRules(long level, EntryLimits limits) {
     return new LevelRules(level, EntryLimits.STANDARD);
   }
 
-  /** Sources and feeders are limited, and the store records when each feeder was last seen. */
-  public boolean limitsFeeders() {
-    return level >= LEVEL_OF_LIMITS;
+  /** Returns the limit on the parts of all links, which is three times as high with batches. */
+  public long linkPartsMax() {
+    return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);
   }
+
+  // Level 2.
 
   /** The link-address and the pools select a lease's link before the subnet id does. */
   public boolean prefersLinkAddress() {
     return level >= LEVEL_OF_LIMITS;
   }
 
-  /** A link's put can require that no other link has changed. */
+  /** A command that puts a link can require that no other link has changed. */
   public boolean checksLinksChanged() {
     return level >= LEVEL_OF_LIMITS;
   }
+
+  /** The number of sources is limited. */
+  public boolean limitsSources() {
+    return level >= LEVEL_OF_LIMITS;
+  }
+
+  /**
+   * The store records when each feeder was last seen, and removes long silent ones for a new one.
+   */
+  public boolean evictsSilentFeeders() {
+    return level >= LEVEL_OF_LIMITS;
+  }
+
+  // Level 3.
 
   /** Every tombstone names its former binding. History replaced that at the next level. */
   public boolean namesFormerBindings() {
     return level == LEVEL_OF_ENDS;
   }
+
+  // Level 4.
 
   /** Ended periods are stored, and each lease has the start of its period. */
   public boolean storesHistory() {
@@ -66,16 +88,10 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_HISTORY;
   }
 
-  /**
-   * History has its own retention time, and includes changes of the access line, the source of each
-   * period and the gaps of sources.
-   */
-  public boolean storesTimeline() {
-    return level >= LEVEL_OF_TIMELINE;
-  }
+  // Level 5.
 
   /**
-   * A resync marks unchanged leases apart from their bindings, and a lease row names its source.
+   * A resync marks its leases apart from their bindings, so a node can replace unchanged exchanges.
    */
   public boolean storesMarks() {
     return level >= LEVEL_OF_MARKS;
@@ -86,10 +102,36 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_MARKS;
   }
 
+  /** History has its own retention time, the setting {@code retain-history}. */
+  public boolean acceptsRetainHistory() {
+    return level >= LEVEL_OF_TIMELINE;
+  }
+
+  /** A change of the access line ends a period, even if the relay-IDs and remote-IDs stay. */
+  public boolean recordsLineChanges() {
+    return level >= LEVEL_OF_TIMELINE;
+  }
+
+  /** A history record names the source of each period. */
+  public boolean recordsPeriodSource() {
+    return level >= LEVEL_OF_TIMELINE;
+  }
+
+  /** History records the times in which a source may have missed updates. */
+  public boolean recordsSourceGaps() {
+    return level >= LEVEL_OF_TIMELINE;
+  }
+
+  /** A lease row names the source that holds the lease, if there is only one. */
+  public boolean storesSourceInLeaseRow() {
+    return level >= LEVEL_OF_MARKS;
+  }
+
+  // Level 6.
+
   /**
    * Relay data belongs to the lease: a client has one binding for each of its lines on a link, and
-   * one for its registered addresses. The last relay data outlasts a direct exchange and the end of
-   * the lease.
+   * one for its registered addresses. The last relay data outlasts a direct exchange.
    */
   public boolean storesLinePerLease() {
     return level >= LEVEL_OF_LINES;
@@ -101,26 +143,71 @@ public record LevelRules(long level, EntryLimits limits) {
   }
 
   /**
-   * History is certain only for the times that live feeders have confirmed. It records the true or
-   * uncertain end of each period, late updates, and the links on which each source has leases.
+   * A lookup can be certain about a time that live feeders have confirmed. Otherwise all history is
+   * unknown.
    */
   public boolean provesHistory() {
     return level >= LEVEL_OF_COVERAGE;
   }
 
-  /** A jump of cluster time is not trusted at first, and can be undone. A resync can be forced. */
-  public boolean repairsItself() {
-    return level >= LEVEL_OF_REPAIRS;
-  }
-
-  /** The store records each feeder's findings about its server, and since when it is live. */
-  public boolean storesFindings() {
-    return level >= LEVEL_OF_SERVER_ORDER;
-  }
-
   /** The store counts the leases of each new source, so that a sweep can skip its scan. */
   public boolean countsLeases() {
     return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** The interface-ids of links select a lease's link before the link-address does. */
+  public boolean matchesInterfaceIds() {
+    return level >= LEVEL_OF_LINES;
+  }
+
+  /** A tombstone keeps the relay data of its lease, in case the client returns. */
+  public boolean keepsRelayDataInTombstones() {
+    return level >= LEVEL_OF_LINES;
+  }
+
+  /**
+   * The store records which feeders are live, and up to when each has confirmed its server's
+   * changes.
+   */
+  public boolean tracksCoverage() {
+    return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** The store records the clock that each feeder reports for its server. */
+  public boolean recordsServerClocks() {
+    return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** A history record shows if its period ended at an unknown time between two others. */
+  public boolean recordsUncertainEnds() {
+    return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** The store records the links on which each source has had leases. */
+  public boolean recordsSourceLinks() {
+    return level >= LEVEL_OF_COVERAGE;
+  }
+
+  /** An operator can remove a feeder. */
+  public boolean acceptsFeederRemoval() {
+    return level >= LEVEL_OF_FEEDER_REMOVAL;
+  }
+
+  /** A jump of cluster time is not trusted at first, and cluster time can be set back. */
+  public boolean rewindsClusterTime() {
+    return level >= LEVEL_OF_REPAIRS;
+  }
+
+  /** A log entry can make all feeders resync. */
+  public boolean acceptsForcedResync() {
+    return level >= LEVEL_OF_REPAIRS;
+  }
+
+  // Level 7.
+
+  /** The store records each feeder's findings about its server. */
+  public boolean storesFindings() {
+    return level >= LEVEL_OF_SERVER_ORDER;
   }
 
   /**
@@ -131,13 +218,42 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
 
-  /**
-   * A server's current state replaces a stored lease with a newer CLT, and an expired lease keeps
-   * no binding from moving to its line.
-   */
+  /** A server's current state replaces a stored lease with a newer CLT. */
   public boolean followsServerOrder() {
     return level >= LEVEL_OF_SERVER_ORDER;
   }
+
+  /** A lease is on the link that both its subnet id and its own address or prefix select. */
+  public boolean followsServerSubnet() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** An update removes a stored hardware address that may be that of the lease's former client. */
+  public boolean dropsInheritedHardwareAddress() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** The store records when each long-running feeder first opened a session. */
+  public boolean recordsLiveSince() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** The result of a stale copy has the CLT of the later grant that it lost to. */
+  public boolean reportsNewerClt() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** A binding can move to a line on which its client has only expired leases. */
+  public boolean movesOntoExpiredLeases() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  /** An old update sets a binding's CLT back no further than to that of its newest lease. */
+  public boolean keepsCltOfNewestLease() {
+    return level >= LEVEL_OF_SERVER_ORDER;
+  }
+
+  // Level 8.
 
   /** An expiry that a server reports only because its clock is ahead does not end the lease. */
   public boolean ignoresEarlyExpiry() {
@@ -159,55 +275,23 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= LEVEL_OF_DOUBT;
   }
 
-  /** A lease is on the link that both its subnet id and its own address or prefix select. */
-  public boolean followsServerSubnet() {
-    return level >= LEVEL_OF_SERVER_ORDER;
-  }
-
-  /**
-   * A change of the MAC address, host name or relay data that a lookup shows starts a new period.
-   */
-  public boolean recordsDetailChanges() {
-    return level >= LEVEL_OF_SERVER_ORDER;
-  }
-
-  /** History does not store an end reason that the feeder has only assumed. */
-  public boolean omitsAssumedReasons() {
-    return level >= LEVEL_OF_SERVER_ORDER;
-  }
-
-  /** An update removes a stored hardware address that may be that of the lease's former client. */
-  public boolean dropsInheritedHardwareAddress() {
-    return level >= LEVEL_OF_SERVER_ORDER;
-  }
-
-  /**
-   * The purge and the count of a sweep ignore a server's lead, and the purge keeps the leases of a
-   * silent source that never sent heartbeats.
-   */
-  public boolean keepsLeasesInDoubt() {
-    return level >= LEVEL_OF_DOUBT;
-  }
-
-  /**
-   * History records a grant that lost to another source's client. A holder without such a
-   * contradiction needs only its own source's confirmation.
-   */
-  public boolean recordsContradictions() {
-    return level >= LEVEL_OF_DOUBT;
-  }
-
   /** A sweep of more than half of a source waits for approval, and not only one of all leases. */
   public boolean holdsSweepOfMajority() {
     return level >= LEVEL_OF_DOUBT;
   }
 
-  /** While cluster time stalls, the members' clocks decide when a server's lead ends. */
+  /**
+   * While cluster time stalls, the members' clocks decide when the report of a server's clock that
+   * is ahead becomes too old.
+   */
   public boolean timesLeadsByMembersClocks() {
     return level >= LEVEL_OF_DOUBT;
   }
 
-  /** The report that ends a doubt about a clock counts as a step, so that subscribers reload. */
+  /**
+   * The first report after a server's clock was uncertain counts as a step of that clock, so that
+   * subscribers reload their leases.
+   */
   public boolean recordsClockConfirmations() {
     return level >= LEVEL_OF_DOUBT;
   }
@@ -216,6 +300,29 @@ public record LevelRules(long level, EntryLimits limits) {
   public boolean changesLinksInBatches() {
     return level >= LEVEL_OF_DOUBT;
   }
+
+  /** The purge keeps the leases of a silent source, even if it never sent heartbeats. */
+  public boolean keepsLeasesOfAnySilentSource() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /**
+   * The purge and the count of a sweep treat a lease as live if it has expired only by a server's
+   * clock that is ahead.
+   */
+  public boolean keepsLeasesExpiredByFastClock() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  /**
+   * A lookup needs only the confirmation of a holder's own sources, because history records the
+   * grants of other sources that contradict it.
+   */
+  public boolean trustsHoldersOwnSources() {
+    return level >= LEVEL_OF_DOUBT;
+  }
+
+  // Level 9.
 
   /** An exchange ends each period of a lease's history only once. */
   public boolean endsPeriodOnce() {
@@ -251,20 +358,25 @@ public record LevelRules(long level, EntryLimits limits) {
   }
 
   /**
-   * The store records the outliers of each link. A link change scans only the links that may lose
-   * leases, and does not restart the scans of earlier changes.
+   * A link change scans only the links that may lose leases, and does not restart the scans of
+   * earlier changes.
    */
   public boolean rehomesSelectively() {
     return level >= LEVEL_OF_HOLDS;
   }
 
-  /** Returns the limit on the parts of all links, which is three times as high with batches. */
-  public long linkPartsMax() {
-    return limits.linkParts() * (changesLinksInBatches() ? 3L : 1L);
+  /** A tombstone shows that a correction ended the lease because its client has a newer one. */
+  public boolean marksSupersededLeases() {
+    return level >= LEVEL_OF_HOLDS;
   }
 
-  /** The interface-ids of links select a lease's link before the link-address does. */
-  public boolean matchesInterfaceIds() {
-    return level >= LEVEL_OF_LINES;
+  /** History records the last contact of a source that is removed. */
+  public boolean recordsLastContactAtRemoval() {
+    return level >= LEVEL_OF_HOLDS;
+  }
+
+  /** The store records the outliers of each link. */
+  public boolean recordsOutliers() {
+    return level >= LEVEL_OF_HOLDS;
   }
 }

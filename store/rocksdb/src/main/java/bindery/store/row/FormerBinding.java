@@ -39,7 +39,7 @@ public record FormerBinding(
             Bytes.EMPTY,
             BindingRecord.idBytes(binding.relayIds(), binding.remoteIds()));
     boolean keepsRelayData =
-        rules.storesLinePerLease()
+        rules.keepsRelayDataInTombstones()
             && BindingRecord.rowBytes(lineBytes, binding.relayIds().size()) <= LINE_ROW_BYTES_MAX;
     return new FormerBinding(
         binding.link(),

@@ -139,7 +139,7 @@ public final class SourceClocks {
    * route. A server whose clock is wrongly ahead expires leases that their clients still use.
    */
   public boolean mayBeInUse(LeaseRecord stored, long now, LevelRules rules) {
-    return rules.keepsLeasesInDoubt()
+    return rules.keepsLeasesExpiredByFastClock()
         ? stored.isLive(now + offsetOf(stored).withoutLead())
         : mayBeLive(stored, now);
   }

@@ -64,7 +64,7 @@ public final class IncarnationReset {
     for (Source source : FeederSessions.readSources(store)) {
       Source.Builder incomplete =
           source.toBuilder().setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
-      if (source.getFed() && rules.storesTimeline()) {
+      if (source.getFed() && rules.recordsSourceGaps()) {
         incomplete.setRestoredUntil(ClusterTime.ofLastItem(source).unixSeconds());
       }
       FeederSessions.write(batch, incomplete);

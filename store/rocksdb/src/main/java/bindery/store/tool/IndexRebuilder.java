@@ -39,7 +39,7 @@ final class IndexRebuilder {
     this.database = database;
     this.now = now;
     carried = new CarriedIdTracker(database.reader());
-    storesSource = MetaRowCodec.readRules(database.reader()).storesMarks();
+    storesSource = MetaRowCodec.readRules(database.reader()).storesSourceInLeaseRow();
   }
 
   void rebuild() {

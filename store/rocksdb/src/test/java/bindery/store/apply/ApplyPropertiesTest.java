@@ -106,7 +106,7 @@ final class ApplyPropertiesTest {
     BindingRecord binding = ApplyFixture.binding(view, holder).orElseThrow();
     LeaseRecord lease = binding.indexedLease(key);
     if (!view.rules().followsServerClock()) {
-      return view.rules().repairsItself() && lease.granted() > view.clusterTime().second();
+      return view.rules().rewindsClusterTime() && lease.granted() > view.clusterTime().second();
     }
     return lease.granted() > binding.cltt() || lease.granted() >= lease.validEnd();
   }

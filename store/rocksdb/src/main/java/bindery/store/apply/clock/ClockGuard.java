@@ -82,13 +82,13 @@ public final class ClockGuard {
       long index,
       Command command,
       Runnable writeBatch) {
-    if (rules.repairsItself() && !rules.followsServerClock()) {
+    if (rules.rewindsClusterTime() && !rules.followsServerClock()) {
       return level6.advance(reader, batch, index, command, writeBatch);
     }
     long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
     long stamp = command.getProposedAtMillis();
     long now = Math.max(before, stamp);
-    if (!rules.repairsItself()) {
+    if (!rules.rewindsClusterTime()) {
       return new ClusterTime(now);
     }
     ClockJump jump = lastJump(reader);

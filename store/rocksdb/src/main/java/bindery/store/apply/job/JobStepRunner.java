@@ -92,7 +92,7 @@ public final class JobStepRunner {
     JobScan.BindingVisitor visitor =
         binding -> {
           int writes = RehomingJobs.movesLeases(job) ? rehomer.rehomeBinding(binding) : 0;
-          if (overlay.rules().rehomesSelectively()) {
+          if (overlay.rules().recordsOutliers()) {
             // A lease that stays may now match another link too.
             binding
                 .leases()

@@ -57,7 +57,7 @@ public final class RetentionPurge {
     cutoff = cutoff(settings, now);
     historyCutoff = historyCutoff(settings, now);
     for (Source source : sources) {
-      if ((source.getFollows() || overlay.rules().keepsLeasesInDoubt())
+      if ((source.getFollows() || overlay.rules().keepsLeasesOfAnySilentSource())
           && SourceLiveness.isSilent(source, settings, ClusterTime.ofSecond(now))) {
         silentSources.add(source.getId());
       }

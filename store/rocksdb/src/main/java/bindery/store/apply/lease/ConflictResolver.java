@@ -165,7 +165,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    * CLT back no further than to that of the binding's newest lease.
    */
   long cltAfter(BindingRecord binding, LevelRules rules) {
-    if (!rules.followsServerClock()
+    if (!rules.keepsCltOfNewestLease()
         || cltt >= binding.cltt()
         || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {
       return cltt;

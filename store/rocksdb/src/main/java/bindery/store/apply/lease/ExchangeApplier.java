@@ -149,16 +149,16 @@ public final class ExchangeApplier {
       BindingKey primary = new BindingKey(link.getAsInt(), client);
       BindingMover mover = new BindingMover(overlay, exchange, now);
       BindingRecord binding =
-          rules.followsServerOrder()
+          rules.movesOntoExpiredLeases()
               ? mover.chooseWithoutLease(primary)
               : Level6MoveRule.chooseWithoutLease(overlay, exchange, primary);
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
-            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
+            LeasePeriodTracker.of(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
         long cltt = resolver.cltAfter(binding, rules);
-        if (rules.followsServerOrder() && attributes.isFromOtherLine(binding)) {
+        if (rules.movesOntoExpiredLeases() && attributes.isFromOtherLine(binding)) {
           if (!mover.move(binding, cltt, attributes, sizeCheck)) {
             return staleResult();
           }
@@ -190,14 +190,14 @@ public final class ExchangeApplier {
     ItemResult.Builder stale = null;
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
 
-    LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
+    LeasePeriodTracker periods = LeasePeriodTracker.of(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies()) {
         stale = stale == null ? staleResult() : stale;
         stale.addStaleLeases(i);
-        if (rules.followsServerOrder()) {
+        if (rules.reportsNewerClt()) {
           stale.setNewerCltt(
               Math.max(stale.getNewerCltt(), resolver.newerCltt(decision.candidate())));
         }
@@ -237,7 +237,7 @@ public final class ExchangeApplier {
         if (isUpdated && attributes.isFromOtherLine(binding)) {
           isUpdated =
               isSeen(binding, decisions)
-                  && (rules.followsServerOrder()
+                  && (rules.movesOntoExpiredLeases()
                       ? new BindingMover(overlay, exchange, now)
                           .move(binding, cltt, attributes, sizeCheck)
                       : Level6MoveRule.move(overlay, exchange, binding, attributes));

@@ -22,18 +22,34 @@ import java.util.Set;
 /**
  * Decides which lease history periods one exchange ends and starts. A renewal in place does
  * neither. See {@link HistoryWriter} for the definition of a period.
+ *
+ * <p>This class has the rules of the newest level. Each subclass overrides the decisions in which
+ * an older level differs from the next one. Times are seconds since 2000.
  */
-final class LeasePeriodTracker {
+class LeasePeriodTracker {
   private final Overlay overlay;
-  private final HistoryWriter history;
+  final HistoryWriter history;
   private final DecodedExchange exchange;
-  private final long cltt;
-  private final long now;
+  final long cltt;
+  final long now;
   private final FeederState feeder;
-  private final long effectiveTime;
+  // The CLT in cluster time, but not later than now.
+  final long effectiveTime;
+  // The leases whose period already has the line and details of this exchange.
   private final Set<LeaseKey> started = new HashSet<>();
 
-  /** Tracks an exchange at cluster time {@code now}, in seconds since 2000. */
+  /** Returns the tracker of the overlay's level, for an exchange at cluster time {@code now}. */
+  static LeasePeriodTracker of(
+      Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
+    return switch ((int) overlay.rules().level()) {
+      case 0, 1, 2, 3, 4, 5 -> new Level5PeriodTracker(overlay, feeder, exchange, now);
+      case 6 -> new Level6PeriodTracker(overlay, feeder, exchange, now);
+      case 7 -> new Level7PeriodTracker(overlay, feeder, exchange, now);
+      case 8 -> new Level8PeriodTracker(overlay, feeder, exchange, now);
+      default -> new LeasePeriodTracker(overlay, feeder, exchange, now);
+    };
+  }
+
   LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
     this.overlay = overlay;
     history = overlay.history();
@@ -48,10 +64,9 @@ final class LeasePeriodTracker {
     return Math.min(serverTime - feeder.clockAhead(), now);
   }
 
-  private long expiry(LeaseRecord lease) {
-    return lease
-        .shiftedBy(overlay.rules().followsServerClock() ? -feeder.clockAhead() : 0)
-        .validEnd();
+  /** Returns when the lease expires, in cluster time. */
+  long expiry(LeaseRecord lease) {
+    return lease.shiftedBy(-feeder.clockAhead()).validEnd();
   }
 
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
@@ -103,44 +118,52 @@ final class LeasePeriodTracker {
           return start(lease, now);
         }
         started.add(lease.key());
-        LeaseRecord open =
-            overlay.rules().endsPeriodOnce() ? withOpenPeriod(holder, existing) : existing;
-        return history.startPeriod(lease, history.periodStart(open));
+        return history.startPeriod(lease, startOfBackdatedRenewal(holder, existing));
       }
       endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(holder, target));
       unchangedUntil = expiry(existing);
     }
     long earliest = earliestChange(unchangedUntil);
     if (earliest < now - 1) {
-      // Readers ignore a late grant at the edge of its client's own period.
-      long assumedGrant = overlay.rules().keepsCorrectedEnds() ? (earliest + now) / 2 : earliest;
-      history.addLate(lease.key(), target.client(), false, assumedGrant, earliest, now);
+      history.addLate(
+          lease.key(), target.client(), false, assumedGrantTime(earliest), earliest, now);
     }
     return start(lease, now);
   }
 
-  private Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
+  /** Returns the start of the period that a backdated renewal continues. */
+  long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) {
+    return history.periodStart(withOpenPeriod(holder, existing));
+  }
+
+  /**
+   * Returns the time to record for a grant that happened between {@code earliest} and now. It is
+   * the middle, because a lookup ignores a late grant at the edge of its client's own period.
+   */
+  long assumedGrantTime(long earliest) {
+    return (earliest + now) / 2;
+  }
+
+  Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
     if (!holder.client().equals(target.client())) {
       return Reason.REASSIGNED;
     }
     boolean isFirstLine = holder.link() == target.link() && !ClientLine.of(holder).isKnown();
-    return isFirstLine && overlay.rules().recordsDetailChanges() ? Reason.UPDATED : Reason.MOVED;
+    return isFirstLine ? Reason.UPDATED : Reason.MOVED;
   }
 
-  private boolean changesDetails(
+  boolean changesDetails(
       BindingRecord holder, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
-    return overlay.rules().recordsDetailChanges()
-        && (!existing.hostname().equals(lease.hostname())
-            || changesDetails(holder, overlay.binding(target)));
+    return !existing.hostname().equals(lease.hostname())
+        || changesDetails(holder, overlay.binding(target));
   }
 
   /** Returns true if the target will have other {@link ClientDetails} than the holder has now. */
   boolean changesDetails(BindingRecord holder, BindingRecord target) {
-    return overlay.rules().recordsDetailChanges()
-        && ClientDetails.differ(
-            holder,
-            ClientDetails.hardwareAddressAfter(target, exchange, overlay.rules()),
-            ClientDetails.relayDataAfter(holder, exchange));
+    return ClientDetails.differ(
+        holder,
+        ClientDetails.hardwareAddressAfter(target, exchange, overlay.rules()),
+        ClientDetails.relayDataAfter(holder, exchange));
   }
 
   private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
@@ -153,15 +176,19 @@ final class LeasePeriodTracker {
         reason);
   }
 
-  // A change that only a resync finds was missed in spite of the feeder's confirmations.
-  // So was one that needs a correction.
+  /**
+   * Returns the earliest time at which a backdated change can have happened. A live update comes
+   * after the feeder's last confirmation. A change that only a resync or a correction finds was
+   * missed in spite of the confirmations, so it can be as old as {@code lastKnown}.
+   */
   private long earliestChange(long lastKnown) {
-    boolean isCorrection =
-        overlay.rules().acceptsCorrections()
-            && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
-    return feeder.isLive() && !isCorrection
+    return feeder.isLive() && !hasCorrection()
         ? Math.max(lastKnown, feeder.coveredUntil() - 1)
         : lastKnown;
+  }
+
+  boolean hasCorrection() {
+    return exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.
@@ -186,23 +213,30 @@ final class LeasePeriodTracker {
     return history.startPeriod(lease, since);
   }
 
+  static Reason reportedReason(DecodedLease end) {
+    return switch (end.reason()) {
+      case RELEASED -> Reason.RELEASED;
+      case DECLINED -> Reason.DECLINED;
+      case EXPIRED -> Reason.EXPIRED;
+      case REMOVED, UNRECOGNIZED -> Reason.REMOVED;
+    };
+  }
+
+  /**
+   * Returns the reason to record. One that the feeder has only assumed needs the stored expiry as
+   * evidence.
+   */
+  Reason reasonForEnd(DecodedLease end, LeaseRecord existing) {
+    Reason reported = reportedReason(end);
+    boolean hasExpired = reported == Reason.EXPIRED && expiry(existing) <= now;
+    return end.isReasonAssumed() && !hasExpired ? Reason.ENDED : reported;
+  }
+
+  /** Ends the period of a lease that the exchange ends, at the most exact time that is known. */
   void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
     DecodedLease end = decision.update();
-    Reason reason =
-        switch (end.reason()) {
-          case RELEASED -> Reason.RELEASED;
-          case DECLINED -> Reason.DECLINED;
-          case EXPIRED -> Reason.EXPIRED;
-          case REMOVED, UNRECOGNIZED -> Reason.REMOVED;
-        };
-    if (end.isReasonAssumed()
-        && overlay.rules().omitsAssumedReasons()
-        && (reason != Reason.EXPIRED || expiry(existing) > now)) {
-      reason = Reason.ENDED;
-    }
-    if (!overlay.rules().provesHistory()) {
-      history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
-    } else if (decision.verdict().overrules() && end.endedAt() == 0) {
+    Reason reason = reasonForEnd(end, existing);
+    if (decision.verdict().overrules() && end.endedAt() == 0) {
       endBackdated(holder, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // A feeder has resent the end of an earlier period, so that time says nothing about this one.
@@ -227,7 +261,7 @@ final class LeasePeriodTracker {
    */
   void recordStale(LeaseDecision decision, int source) {
     DecodedLease update = decision.update();
-    if (update.operation() == Operation.PUT && overlay.rules().recordsContradictions()) {
+    if (update.operation() == Operation.PUT) {
       recordContradiction(decision, source);
     }
     if (!feeder.isLive()
@@ -252,7 +286,7 @@ final class LeasePeriodTracker {
   }
 
   /** Records the time in which a losing grant overlaps the lease of another source's client. */
-  private void recordContradiction(LeaseDecision lost, int source) {
+  void recordContradiction(LeaseDecision lost, int source) {
     LeaseRecord existing = lost.existing();
     if (existing == null
         || lost.holder() == null

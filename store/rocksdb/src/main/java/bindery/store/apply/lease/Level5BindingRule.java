@@ -51,7 +51,7 @@ final class Level5BindingRule {
 
   private static boolean isMove(BindingRecord binding, DecodedExchange exchange, LevelRules rules) {
     return !binding.hasIds(exchange.relayIds(), exchange.remoteIds())
-        || (rules.storesTimeline()
+        || (rules.recordsLineChanges()
             && AccessLine.differs(binding.relayData(), exchange.relayData()));
   }
 }

@@ -354,7 +354,7 @@ public final class Overlay {
         && holds.isAnyMonitored()) {
       grantsDuringHold.add(lease.key());
     }
-    if (rules.rehomesSelectively() && (previous == null || !previous.hint().equals(lease.hint()))) {
+    if (rules.recordsOutliers() && (previous == null || !previous.hint().equals(lease.hint()))) {
       outliers.track(binding.link(), lease);
     }
     binding.put(lease);
@@ -380,7 +380,7 @@ public final class Overlay {
   }
 
   private int sourceInRow(LeaseRecord lease) {
-    return rules.storesMarks() ? lease.onlySource() : 0;
+    return rules.storesSourceInLeaseRow() ? lease.onlySource() : 0;
   }
 
   /** Returns the approximate number of rows written when the binding is created or deleted. */
@@ -453,7 +453,7 @@ public final class Overlay {
     for (Entry entry : inKeyOrder) {
       writeBinding(batch, entry, format, carried);
     }
-    if (rules.provesHistory()) {
+    if (rules.recordsSourceLinks()) {
       SourceLinks links = SourceLinks.attachedTo(reader);
       inKeyOrder.forEach(entry -> links.track(entry.record, batch));
     }

@@ -28,7 +28,7 @@ record SiblingLeaseFinder(
   /** Returns {@link Tombstone#supersededUntil} for an end that applies. */
   long supersededUntil(LeaseDecision end) {
     LeaseRecord ended = end.existing();
-    if (!overlay.rules().keepsCorrectedEnds()
+    if (!overlay.rules().marksSupersededLeases()
         || !end.verdict().isCorrection()
         || ended == null
         || othersOf(end).stream().noneMatch(other -> other.cltt() > ended.cltt())) {

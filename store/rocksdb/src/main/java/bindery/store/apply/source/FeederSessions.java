@@ -122,11 +122,11 @@ public final class FeederSessions {
     if (isNewEpoch) {
       feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
     }
-    if (rules.provesHistory()) {
+    if (rules.tracksCoverage()) {
       coverage.onOpen(source, feeder, request.getLongRunning(), isNewEpoch);
     }
     feeder.setSession(index);
-    if (request.getLongRunning() && rules.storesFindings() && feeder.getLiveSince() == 0) {
+    if (request.getLongRunning() && rules.recordsLiveSince() && feeder.getLiveSince() == 0) {
       feeder.setLiveSince(time.unixSeconds());
     }
     if (request.getLongRunning() && rules.storesLongRunning()) {
@@ -146,7 +146,7 @@ public final class FeederSessions {
 
   // Sources that are being removed count until their job finishes.
   private boolean isAtSourceLimit() {
-    if (!rules.limitsFeeders()) {
+    if (!rules.limitsSources()) {
       return false;
     }
     long removals = new PendingJobs(reader).all().stream().filter(Job::hasRemoval).count();
@@ -154,7 +154,7 @@ public final class FeederSessions {
   }
 
   private void evictSilentFeeders(Source.Builder source) {
-    if (!rules.limitsFeeders()) {
+    if (!rules.evictsSilentFeeders()) {
       return;
     }
     for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
@@ -176,7 +176,7 @@ public final class FeederSessions {
 
   public void remove(Source.Builder source, Feeder feeder) {
     source.removeFeeders(source.getFeedersList().indexOf(feeder));
-    if (rules.provesHistory()) {
+    if (rules.tracksCoverage()) {
       coverage.onFeederRemoved(source, feeder);
     }
   }
@@ -200,7 +200,7 @@ public final class FeederSessions {
   }
 
   public void markSeen(Feeder.Builder feeder) {
-    if (rules.limitsFeeders()) {
+    if (rules.evictsSilentFeeders()) {
       feeder.setLastItemMillis(time.unixMillis());
     }
   }
@@ -245,7 +245,7 @@ public final class FeederSessions {
   private Source.Builder addSource(String name) {
     sourceId = MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID) + 1;
     Source.Builder source = Source.newBuilder().setName(name).setId((int) sourceId);
-    if (rules.provesHistory()) {
+    if (rules.tracksCoverage()) {
       coverage.onSourceAdded(source);
     }
     sources.put(name, source);
