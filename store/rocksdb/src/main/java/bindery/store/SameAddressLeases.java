@@ -32,7 +32,8 @@ public final class SameAddressLeases {
     return found;
   }
 
-  // Nearly every lease is alone, which the Bloom filters show without a search.
+  // Uses a point read for each prefix length. Nearly all of them find nothing, which the Bloom
+  // filters answer cheaply.
   private static List<LeaseKey> otherKeys(StoreView view, LeaseKey lease) {
     Ipv6Address address = lease.prefix().address();
     PinnedSnapshot pinned = view.pin();

@@ -230,8 +230,8 @@ final class FeedEntryApplier {
         }
         result = applyItem(item, prefetcher, i, source, feeder, sequence);
         feeder.setLastSequence(sequence);
-        if (!item.hasCoverage()
-            || !rules.tracksCoverage()) { // it does not show that the server runs
+        // A feeder also sends coverage while its server is stopped, so that is no sign of life.
+        if (!item.hasCoverage() || !rules.tracksCoverage()) {
           source.setLastItemMillis(time.unixMillis());
         }
         sessions.markSeen(feeder);
@@ -365,7 +365,8 @@ final class FeedEntryApplier {
             .setNewerCltt(item.getNewerCltt());
   }
 
-  // A lease that ended between the comparison and the start of the resync must not count as marked.
+  // A node may have found the lease unchanged before this resync began. If the lease has ended
+  // since, counting it as marked would hide another lease that the resync omits.
   private boolean isCountable(Unchanged item, Source.Builder source, LeaseKey lease) {
     if (!rules.countsLeases() || item.getSyncGeneration() == source.getSyncGeneration()) {
       return true;

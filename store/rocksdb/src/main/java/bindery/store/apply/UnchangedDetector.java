@@ -127,8 +127,9 @@ public final class UnchangedDetector {
     List<Item> result = new ArrayList<>(items);
     ExchangePrefetcher prefetcher =
         new ExchangePrefetcher(items, source.getId(), rules.limits(), links);
-    // The items may begin a resync that the snapshot lacks. A rule that depends on the generation
-    // finds a change for a later one whenever it does for an earlier one.
+    // The items may begin a resync that the snapshot lacks, so their sync generation is unknown.
+    // The highest one is the safe choice: an exchange that changes nothing with it changes nothing
+    // with any lower one.
     FeederState state = CoverageTracker.stateOf(feeder, rules);
     ItemOrigin origin =
         new ItemOrigin(

@@ -60,7 +60,7 @@ final class ConfirmedHolders {
     List<Unknown> heldElsewhere = new ArrayList<>();
     List<Unknown> needed = new ArrayList<>();
     for (Period period : periods) {
-      // Only the times of these intervals are used.
+      // Unknown serves as a plain interval here, so its reason does not matter.
       Unknown time = new Unknown(Unknown.Reason.SOURCE_GAP, source, period.since(), period.until());
       if (period.source().isEmpty()
           || (period.source().equals(source) && period.otherSources().isEmpty())

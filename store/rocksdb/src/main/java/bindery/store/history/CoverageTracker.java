@@ -66,8 +66,8 @@ public final class CoverageTracker {
     }
   }
 
-  // The first live feeder must account for the source's past. A later one answers only for its own
-  // time.
+  // For a source's first live feeder, the unconfirmed time begins when the source was last covered.
+  // For a further feeder, it begins now.
   private void markLive(Source.Builder source, Feeder.Builder feeder) {
     if (!feeder.hasCoverage()) {
       boolean isFirst =

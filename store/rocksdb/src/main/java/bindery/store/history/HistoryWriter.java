@@ -260,7 +260,8 @@ public final class HistoryWriter {
     List<byte[]> index = entry.indexKeys(key);
     purged.add(key);
     purged.addAll(index);
-    // The count decides where a step ends, and released versions count a repeated lease twice.
+    // The count decides where a purge step ends, so it must equal that of released versions. They
+    // count a lease twice if the record lists it twice.
     return 1 + Math.max(index.size(), entry.record().getPeriods().getPeriodsCount());
   }
 

@@ -51,7 +51,8 @@ final class PeriodOverlaps {
         && hasSameHolder(period, earlier);
   }
 
-  // An old copy of a lease expires before the renewals that it lacks.
+  // Returns true if the earlier period already has this end. An expiry may also be sooner, because
+  // an old copy of a lease lacks the later renewals.
   private static boolean addsNothing(Period period, Period earlier) {
     return period.certainUntil() == period.until()
         && (period.end() == Reason.EXPIRED

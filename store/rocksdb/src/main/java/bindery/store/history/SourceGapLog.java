@@ -217,7 +217,7 @@ public sealed class SourceGapLog permits Level5GapLog {
     return gaps.get(later).getSince() - gaps.get(earlier).getUntil();
   }
 
-  // Joins the oldest two if every gap has another source.
+  // Joins the two nearest gaps of one source. If no source has two, it joins the oldest two.
   private void joinNearest(List<SourceGap> gaps) {
     int earlier = 0;
     int later = 1;
@@ -238,7 +238,8 @@ public sealed class SourceGapLog permits Level5GapLog {
     gaps.remove(earlier);
   }
 
-  // A gap can close late, and only counts for its source's links.
+  // Gaps are not sorted by time, because one can close late. The join of two sources' gaps names no
+  // source, because a source's gap counts only for that source's links.
   SourceGap joined(SourceGap first, SourceGap second) {
     boolean isSameSource = first.getSource().equals(second.getSource());
     boolean isSameCause = isSameSource && first.getReason() == second.getReason();

@@ -93,7 +93,8 @@ public final class SubscriberTimelineReader {
       while (!clients.isEmpty() && hasRoom() && index.next()) {
         onRow.run();
         HistoryEntry late = HistoryEntry.decode(timeline.record(index.copyKey()));
-        // A full set may lack this client.
+        // Once the set of clients has reached its limit, it may be incomplete, so every update
+        // counts.
         if (clients.size() >= LEASES_MAX
             || clients.contains(Bytes.wrap(late.record().getLate().getClient().toByteArray()))) {
           leases.addAll(late.leases());

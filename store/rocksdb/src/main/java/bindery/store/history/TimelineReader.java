@@ -249,7 +249,8 @@ public final class TimelineReader {
     }
   }
 
-  // A late grant must be inside a period of its client. A late end must have ended one.
+  // A late grant agrees with the history if it is inside a period of its client, and a late end if
+  // it ended such a period.
   private boolean contradictsHistory(LateUpdate late, LeaseKey lease) {
     long cltt = DhcpTime.ofUnixSeconds(late.getCltt());
     Bytes client = Bytes.wrap(late.getClient().toByteArray());
@@ -314,7 +315,8 @@ public final class TimelineReader {
     if (!lease.isLive(now)
         && lease.validEnd() < stored.validEnd()
         && coverage.predatesClockStep(stored)) {
-      // The server has stepped ahead since the grant, which does not end the client's use.
+      // The lease has expired only because the server's clock was set forward after the grant. The
+      // client may have kept using it.
       long from = Math.max(lease.since(), lease.validEnd() + 1);
       doubts.add(
           new Unknown(Unknown.Reason.END_UNKNOWN, "", from, Math.min(now, stored.validEnd())));

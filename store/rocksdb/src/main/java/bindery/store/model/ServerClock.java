@@ -10,6 +10,9 @@ import bindery.model.DhcpTime;
  * Estimates how far the clock of a feeder's server is ahead of cluster time, so that answers and
  * history can give all times on one clock. The estimate follows a step at once, and a smaller
  * change within a minute.
+ *
+ * <p>The <i>offset</i> is the server's time minus cluster time. A <i>lead</i> is a positive offset.
+ * A <i>step</i> is a sudden change of either clock, as when it is set.
  */
 public final class ServerClock {
   /**
@@ -82,7 +85,8 @@ public final class ServerClock {
   /**
    * Records a step of cluster time, after which the offset is uncertain until the next sample.
    *
-   * @param beginsJump whether the present offset is the usual one
+   * @param beginsJump true if no earlier jump is in doubt, so that the offset before this step is
+   *     saved as the usual one
    */
   public static void onClusterStep(
       FeederClock.Builder clock, long stepMillis, ClusterTime after, boolean beginsJump) {
@@ -129,7 +133,10 @@ public final class ServerClock {
     return Math.abs(step) < STEP_SECONDS ? 0 : step;
   }
 
-  /** Returns the offset of a server that has lost any lead, and has missed any forward step. */
+  /**
+   * Returns the lowest offset that the server may have now: its clock is no longer ahead, and has
+   * made none of the forward steps of cluster time since the last report.
+   */
   public static long slowestSecondsAhead(FeederOrBuilder feeder, long unloggedStepMillis) {
     return Math.min(0, credibleSecondsAhead(feeder))
         - Math.max(0, unconfirmedStepSeconds(feeder, unloggedStepMillis));

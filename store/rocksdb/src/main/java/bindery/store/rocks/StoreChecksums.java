@@ -80,7 +80,8 @@ public final class StoreChecksums {
 
   /** Verifies a table file through the page cache, as a compaction will read it. */
   static void verifyCached(Path file) {
-    if (Files.exists(file)) { // a compaction can still rewrite a deleted file, which is open
+    // A deleted file cannot be verified. RocksDB has it open, so the compaction can still read it.
+    if (Files.exists(file)) {
       read(file, false);
     }
   }

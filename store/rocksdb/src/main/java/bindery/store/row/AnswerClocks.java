@@ -17,9 +17,9 @@ import java.util.function.LongSupplier;
  * their server may have. A route that outlives its lease costs little, and a missing one takes a
  * customer offline.
  *
- * <p>While a feeder reports its server's clock, that clock decides. Otherwise the server is assumed
- * to have lost any lead, and to have missed every forward step of cluster time since the last
- * report. That offset is constant, so the leases still age.
+ * <p>While a feeder reports its server's clock, that clock decides. Otherwise a clock that was
+ * ahead is assumed to have been corrected, and to have missed every forward step of cluster time
+ * since the last report. That offset is constant, so the leases still age.
  *
  * <p>Whatever the clock, no grant is taken to be later than the read, so no lifetime exceeds the
  * granted one.
@@ -131,8 +131,9 @@ public final class AnswerClocks {
     if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder, nowMillis))) {
       return new Reading(ahead, Long.MAX_VALUE, sampled);
     }
-    // A rewind lowers the time of the last item, and the sum of the steps does not show by how
-    // much.
+    // No lease was granted after the source's last item. But setting cluster time back also lowers
+    // that item's stored time, by an amount that is not recorded. If that may have happened since
+    // the last report, only the time of the read limits the grants.
     long lastItem =
         lastRewind.getAsLong() >= DhcpTime.ofUnixMillis(sampled)
             ? Long.MAX_VALUE

@@ -15,10 +15,10 @@ import java.util.Map;
  * Converts the times of leases from their servers' clocks to cluster time, for the apply rules and
  * the history. Answers use {@link AnswerClocks}.
  *
- * <p>The store keeps the times as the server sent them, so a wrong offset leaves no trace. After a
- * step of cluster time, a server's clock has either made the same step, as in an outage, or not.
- * Until its feeder reports which, history uses the later reading, because an outage is more likely,
- * and no lease is deleted that is live by the earlier one.
+ * <p>The store keeps the times as the server sent them, so a wrong offset changes no stored lease.
+ * After a step of cluster time, a server's clock has either made the same step, as in an outage, or
+ * not. Until its feeder reports which, history uses the later reading, because an outage is more
+ * likely, and no lease is deleted that is live by the earlier one.
  *
  * <p>A source that reports no clock is taken to have cluster time, unless the other sources put a
  * jump of cluster time in doubt. Immutable. Times are seconds since 2000.
@@ -38,7 +38,7 @@ public final class SourceClocks {
   /**
    * The bounds of how many seconds a server's clock is ahead of cluster time.
    *
-   * @param withoutLead the lower bound if the server's lead is an error
+   * @param withoutLead the lower bound if a clock that is ahead is wrong
    */
   private record Offset(long least, long most, long withoutLead) {
     static final Offset ZERO = new Offset(0, 0, 0);
@@ -67,7 +67,8 @@ public final class SourceClocks {
         Offset offset = offsetOf(feeder, unloggedStep);
         offsets.merge(source.getId(), offset, Offset::slower);
         isReported |= offset.least() == offset.most();
-        // A jump towards a server that was ahead has corrected cluster time.
+        // A server contradicts the jump only if it is now further behind than before. If it was
+        // ahead, a jump that reduces its offset is a correction of cluster time.
         long usual = Math.min(0, feeder.getClock().getUsual() / 1_000);
         isContradicted |= jumpMillis > 0 && offset.most() < usual - STEP_SECONDS;
       }

@@ -75,7 +75,7 @@ final class HistoryRebuilder {
     lostUntil = OptionalLong.of(Math.max(lostUntil.orElse(0), Math.min(now, time(key))));
   }
 
-  // The gap goes first, because the last one may still be open.
+  // The new gap is inserted at the front of the list, because an open gap must stay the last one.
   private void addGap(long until) {
     long from = MetaRowCodec.readNumber(database.reader(), MetaKey.HISTORY_FROM);
     List<Long> gaps = new ArrayList<>(List.of(Math.min(from, until), until));

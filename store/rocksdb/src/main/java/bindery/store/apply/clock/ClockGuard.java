@@ -72,8 +72,9 @@ public final class ClockGuard {
   /**
    * Returns the time of an entry.
    *
-   * @param writeBatch is run after a jump, its undoing or the end of a lead, which the entry's
-   *     command must see. If the entry is then replayed, the stored time shows that this is done
+   * @param writeBatch writes the batch early, after cluster time has stepped or a server's clock
+   *     report has become overdue, because the entry's command reads the changed rows. If a restart
+   *     then replays the entry, the stored rows prevent a second change
    */
   public ClusterTime advance(
       RowReader reader,
@@ -133,8 +134,10 @@ public final class ClockGuard {
   }
 
   /**
-   * Setting the time back makes history unknown, so the members' clocks alone can only undo a jump
-   * that the servers have not confirmed. Otherwise a server's clock must be nearer to theirs.
+   * Returns true if cluster time should go back to the entry's timestamp. That makes part of the
+   * history unknown, so it needs evidence. The timestamp alone is enough to undo a jump that no
+   * server has confirmed. Otherwise a server's clock must be nearer to the timestamp than to
+   * cluster time.
    */
   private static boolean shouldRewind(
       ClockJump jump, Supplier<Verdict> verdict, long before, Command command) {

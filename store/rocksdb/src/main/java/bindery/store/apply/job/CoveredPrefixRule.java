@@ -105,7 +105,8 @@ public final class CoveredPrefixRule {
     int rows =
         new LeaseHolderRemover(overlay, holder -> true, omittedBy, now).removeFrom(binding, lease);
     if (binding.leases().isEmpty()) {
-      binding.clearAttributes(); // a later exchange in this entry must see no binding
+      // The next exchange of this entry must not find the attributes of a deleted binding.
+      binding.clearAttributes();
     }
     return rows;
   }

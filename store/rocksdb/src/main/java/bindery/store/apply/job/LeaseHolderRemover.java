@@ -58,7 +58,8 @@ final class LeaseHolderRemover {
   private int end(BindingRecord binding, LeaseRecord lease) {
     LeasePeriod.Reason reason =
         omittedBy == null ? LeasePeriod.Reason.SOURCE_REMOVED : LeasePeriod.Reason.SWEPT;
-    // A resync omits an expired lease anyway, which shows no earlier end.
+    // A live lease that a resync omits has ended at some time since its CLT. An expired one is
+    // always omitted, so its absence is no evidence of an earlier end.
     long earliest =
         omittedBy != null && overlay.clocks().mayBeLive(lease, now)
             ? overlay.clocks().toClusterTime(lease).cltt()

@@ -23,7 +23,8 @@ import java.util.Set;
  * </ul>
  */
 final class LinkDiff {
-  // The owner of a part that concerns every link, including the one that has it.
+  // Stands for the owner of a part that must match the searches of all links. A search skips the
+  // parts of its own link.
   static final int ANY_LINK = -1;
 
   private final Set<LinkPart> shared = new HashSet<>();

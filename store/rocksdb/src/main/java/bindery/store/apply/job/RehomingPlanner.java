@@ -133,7 +133,7 @@ final class RehomingPlanner {
     }
     // An interface-id alone stops placing a lease as soon as another link matches it.
     if (isRevoked || (search.anyInterfaceId() && hasInterfaceIds(link))) {
-      // The outliers of leases without a link select none.
+      // Leases without a link match no existing link, so their outliers give no fallback.
       Outliers selecting = link == LinkResolver.NO_LINK ? Outliers.getDefaultInstance() : outliers;
       fallbacks.add(
           new Search(

@@ -155,8 +155,9 @@ final class SweepRunner {
         scan.isComplete() && job.getSweep().getGoing() == 0
             ? scan.saveOrFinish(jobs, stored)
             : scan.saveProgress(jobs, job);
-    // UnchangedDetector skips leases on hold, so only comparisons from before the hold are
-    // outdated.
+    // This check may end leases that a node has already found unchanged, and such batches must be
+    // resent. That concerns only the first check, because afterwards UnchangedDetector skips the
+    // leases on hold.
     updateSource(stored.getSweep(), !stored.getSweep().hasHold());
     return result;
   }

@@ -96,7 +96,8 @@ final class AttributeUpdater {
     overlay.markChanged(binding);
   }
 
-  // This runs for each lease of a new binding, so the check that reads all leases is not the first.
+  // The cheap comparison comes first, because this runs for each lease of a new binding, and
+  // hasEarlierPeriod reads all its leases.
   private boolean needsNewPeriods(BindingRecord binding, Bytes hardwareAddress) {
     return !ClientDetails.areIdentical(
             binding, hardwareAddress, ClientDetails.relayDataAfter(binding, exchange))

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class BindingChooser {
   private final Overlay overlay;
-  // The lines of the primary bindings that earlier leases have chosen but not yet entered.
+  // The line that each primary binding will get from an earlier lease of this exchange. No binding
+  // changes until all leases are placed.
   private final Map<BindingKey, ClientLine> planned = new HashMap<>();
 
   // An exchange can have thousands of leases on one line, and hashing a line reads all its ids.

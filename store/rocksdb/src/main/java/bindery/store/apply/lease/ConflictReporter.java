@@ -76,7 +76,8 @@ final class ConflictReporter {
     long storedCltt = storedCltt(decision.existing(), decision.tombstone());
     long age = now + origin.state().clockAhead() - exchange.cltt();
     if (exchange.copy()) {
-      // The clock was set back, so a renewal since the copy was read has an older CLT.
+      // A CLT in the future shows that the server's clock was set back. A renewal that came after
+      // this copy was read can then have an older CLT.
       return storedCltt > 0 && age < -CLOCK_ERROR_SECONDS;
     }
     return exchange.cltt() < storedCltt

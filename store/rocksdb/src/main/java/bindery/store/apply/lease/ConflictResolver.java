@@ -127,8 +127,10 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
             || (candidate.update().isReasonAssumed() && expiresByReportedClock(stored)));
   }
 
-  // A lease file keeps an early expiry after the clock is corrected. With another CLT, the server
-  // has changed the grant. A grant in the future would outlive its lifetime.
+  // A lease file still shows an early expiry after the server's clock is corrected, so a reported
+  // clock by which the lease is live overrides it. There are two exceptions: another CLT means that
+  // the server has changed the grant, and a lease with a CLT in the future would be kept for longer
+  // than its lifetime.
   private boolean expiresByReportedClock(LeaseRecord stored) {
     return origin.state().reportsClock() && cltt == stored.cltt() && cltt <= now;
   }
@@ -160,9 +162,9 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   }
 
   /**
-   * Returns the CLT that a binding gets from this update, which beats its CLT. If that is in the
-   * future, only an update of this moment proves that it is the later one. An old update sets the
-   * CLT back no further than to that of the binding's newest lease.
+   * Returns the CLT that a binding gets from this update, which has won. An update with an earlier
+   * CLT can win if the binding's CLT is in the future. If the update has just happened, its CLT is
+   * used. An older update sets the CLT back no further than to that of the binding's newest lease.
    */
   long cltAfter(BindingRecord binding, LevelRules rules) {
     if (!rules.keepsCltOfNewestLease()

@@ -261,7 +261,8 @@ public final class ExchangeApplier {
     return stale;
   }
 
-  // A later exchange in this entry must see what one in a later entry would: no binding.
+  // A binding without leases is deleted only when the entry is written. Clearing it now gives the
+  // next exchange the same result, whether it is in this entry or in a later one.
   private static void clearIfEmpty(@Nullable BindingRecord binding) {
     if (binding != null && binding.leases().isEmpty()) {
       binding.clearAttributes();
@@ -334,7 +335,8 @@ public final class ExchangeApplier {
       attributes.update(target);
     }
     if (exchange.relayed() && hint.linkAddress() != null && mergedHint.equals(hint)) {
-      // The hint names the line's relay, so the usual put need not parse the relay data.
+      // The stored hint already has the link-address of this exchange's relay, so there is no need
+      // to parse the relay data for it.
       links.trackRelay(
           hint.linkAddress(), granted, target.link(), target.relayData(), overlay.relayLinks());
     } else {
@@ -349,7 +351,8 @@ public final class ExchangeApplier {
       return false;
     }
     LeaseRecord before = target.leases().get(decision.update().key());
-    // Kea drops a lease's relay data only when it ends, so the client may have moved since.
+    // Without relay data, the line is only assumed for a new or expired lease, and for a renewal
+    // that the server reports without relay data. The client may have moved meanwhile.
     return before == null
         || before.isLineAssumed()
         || before.validEnd() < exchange.cltt()
@@ -450,11 +453,13 @@ public final class ExchangeApplier {
     if (rules.storesMarks() && decision.existing().isLive(now)) {
       marker.mark(origin, decision.existing().key());
       if (holders.size() == decision.existing().holders().size()) {
-        return; // only the generation would change, and the mark has that
+        // The source already holds the lease, and the mark records its new generation.
+        return;
       }
     }
     if (!holders.equals(decision.existing().holders())) {
-      // An earlier lease of this exchange may have restarted the period.
+      // An earlier update in this exchange may have started a new period for this lease. The
+      // decision's copy of the lease would undo that.
       LeaseRecord stored =
           rules.endsPeriodOnce()
               ? decision.holder().indexedLease(decision.update().key())

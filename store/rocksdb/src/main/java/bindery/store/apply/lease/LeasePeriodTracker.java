@@ -85,7 +85,8 @@ class LeasePeriodTracker {
       return start(lease, effectiveTime);
     }
     if (expiry(existing) > now && expiry(lease) <= now) {
-      // The put shortens the lifetime into the past, so a search by expiry would miss it.
+      // The put moves the expiry into the past. It needs a record, because a search for the leases
+      // that expired since a given time would miss it.
       history.endPeriod(holder, existing, expiry(lease), cltt, Reason.EXPIRED);
       return start(lease, expiry(lease));
     }
@@ -100,12 +101,16 @@ class LeasePeriodTracker {
     return history.startPeriod(lease, history.periodStart(withOpenPeriod(holder, existing)));
   }
 
-  // An earlier lease of this exchange may have restarted the period.
+  // Returns the lease as it is stored now. An earlier update in this exchange may have started a
+  // new period for it.
   private static LeaseRecord withOpenPeriod(BindingRecord holder, LeaseRecord existing) {
     return holder.leases().getOrDefault(existing.key(), existing);
   }
 
-  /** The CLT does not say when the server made this change, so the time before now is uncertain. */
+  /**
+   * Handles a put that wins in spite of its CLT. That CLT does not show when the server made the
+   * change, so history marks the time before now as uncertain.
+   */
   private LeaseRecord putBackdated(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
     LeaseRecord existing = decision.existing();
     BindingRecord holder = decision.holder();
@@ -256,8 +261,8 @@ class LeasePeriodTracker {
   }
 
   /**
-   * Records a stale update that may contradict the history. Most only repeat another feeder's
-   * update, which a lookup finds out.
+   * Records a stale update that may contradict the history. Most of them only repeat another
+   * feeder's update. A lookup recognizes those and ignores them.
    */
   void recordStale(LeaseDecision decision, int source) {
     DecodedLease update = decision.update();

@@ -164,7 +164,8 @@ public final class LinkResolver {
       Bytes relayData,
       RelayLinks relayLinks) {
     LinkHint hint = lease.hint();
-    // Below level 9, only a subnet id makes all queries wait while re-homing rebuilds the records.
+    // Only a link with a subnet id gets records. Below level 9, only such a link makes all queries
+    // wait while re-homing rebuilds them.
     if (!isChosenByServer(hint)
         || topology.byId(link).filter(it -> it.getSubnetsCount() > 0).isEmpty()) {
       return;

@@ -63,7 +63,8 @@ public final class Overlay {
   private final RowEncoder encoded = new RowEncoder(1_024);
   private final Map<BindingKey, Entry> bindings = new LinkedHashMap<>();
 
-  // The other keys in bindings, by their primary key.
+  // The keys of the loaded bindings that are not primary, by the key of the client's primary
+  // binding.
   private final Map<BindingKey, List<BindingKey>> furtherBindings = new HashMap<>();
   // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
   // owned by the binding that contains it.

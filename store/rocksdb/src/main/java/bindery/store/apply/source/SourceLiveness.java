@@ -33,7 +33,8 @@ public final class SourceLiveness {
     long millis = source.getLastItemMillis();
     if (!source.getFollows()) {
       for (Feeder feeder : source.getFeedersList()) {
-        // Unlike the last item's time, a clock sample does not count a session that sends nothing.
+        // Prefer the time of the last clock report. The feeder's last-item time also advances when
+        // it only opens a session.
         long sampled = feeder.getClock().getSampledMillis();
         millis = Math.max(millis, sampled != 0 ? sampled : feeder.getLastItemMillis());
       }
