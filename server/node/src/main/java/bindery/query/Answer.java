@@ -62,7 +62,7 @@ public final class Answer implements AutoCloseable {
   private final ClientDataWriter clientDataWriter;
   private final TimeWindow window;
   private final AnswerPlan plan;
-  private final AnswerClock clock;
+  private final LifetimeClock clock;
   private final @Nullable StoreView view;
   private final @Nullable BindingCursor cursor;
   private final Consumer<StoreException> onStoreFailure;
@@ -98,7 +98,7 @@ public final class Answer implements AutoCloseable {
       RequestedOptions requestedOptions,
       TimeWindow window,
       AnswerPlan plan,
-      AnswerClock clock,
+      LifetimeClock clock,
       @Nullable StoreView view,
       @Nullable BindingCursor cursor,
       Consumer<StoreException> onStoreFailure,

@@ -214,15 +214,15 @@ public final class AnswerFactory {
       LeaseQuery query,
       QueryScope scope,
       ReadPoint point,
-      BiFunction<StoreView, AnswerClock, AnswerPlan> planFunction,
+      BiFunction<StoreView, LifetimeClock, AnswerPlan> planFunction,
       Consumer<StoreException> onFailure) {
     StoreView view = null;
     BindingCursor cursor = null;
     boolean isOwnedByAnswer = false;
     try {
       view = source.get();
-      AnswerClock clock =
-          new AnswerClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
+      LifetimeClock clock =
+          new LifetimeClock(query.baseTimeRequested(), view.clusterTimeMillis(), point, nanoClock);
       clock.setReadTimeOf(view);
       AnswerPlan plan = planFunction.apply(view, clock);
       if (plan instanceof AnswerPlan.Scan scan) {
@@ -259,7 +259,7 @@ public final class AnswerFactory {
    * Returns since when updates may be missing: since a source went silent, or since cluster time
    * stalled, as it does on a node that serves reads without a quorum.
    */
-  private static OptionalLong silentSince(StoreView view, AnswerClock clock) {
+  private static OptionalLong silentSince(StoreView view, LifetimeClock clock) {
     OptionalLong source = view.silentSince();
     long clusterTime = view.clusterTime().second();
     if (clock.now() - clusterTime <= ChangeSource.STALL_TIMEOUT.toSeconds()) {
@@ -273,7 +273,7 @@ public final class AnswerFactory {
       LeaseQuery query,
       QueryScope scope,
       AnswerPlan plan,
-      AnswerClock clock,
+      LifetimeClock clock,
       StoreView view,
       @Nullable BindingCursor cursor,
       Consumer<StoreException> onFailure) {
@@ -314,7 +314,7 @@ public final class AnswerFactory {
     try (StoreView view = views.get()) {
       ReadPoint local = new ReadPoint(view.revision(), view.clusterTimeMillis(), 0);
       return OptionalLong.of(
-          new AnswerClock(true, view.clusterTimeMillis(), local, nanoClock).baseTime());
+          new LifetimeClock(true, view.clusterTimeMillis(), local, nanoClock).baseTime());
     } catch (StoreException e) {
       LOG.error(
           "event=store_fault cannot read the store; sending an error reply without base-time; check the disk",
@@ -336,7 +336,7 @@ public final class AnswerFactory {
         RequestedOptions.NONE,
         TimeWindow.of(OptionalLong.empty(), OptionalLong.empty()),
         plan,
-        new AnswerClock(true, 0, new ReadPoint(0, 0, 0), nanoClock),
+        new LifetimeClock(true, 0, new ReadPoint(0, 0, 0), nanoClock),
         null,
         null,
         onStoreFailure,

@@ -19,7 +19,7 @@ import java.util.function.LongSupplier;
  * later asks for the changes since then, and lifetimes still count from the base-time. But {@link
  * #now} advances, so the answer omits the leases that have expired meanwhile.
  */
-final class AnswerClock {
+final class LifetimeClock {
   private static final long BASE_TIME_MAX = 0xffff_ffffL;
 
   private final boolean isFixed;
@@ -36,7 +36,7 @@ final class AnswerClock {
    * @param viewMillis the snapshot's cluster time, in milliseconds since 1970
    * @param nanoClock the monotonic clock of the read point
    */
-  AnswerClock(boolean isFixed, long viewMillis, ReadPoint point, LongSupplier nanoClock) {
+  LifetimeClock(boolean isFixed, long viewMillis, ReadPoint point, LongSupplier nanoClock) {
     this.isFixed = isFixed;
     this.viewMillis = viewMillis;
     this.pointMillis = point.clusterTimeMillis();
