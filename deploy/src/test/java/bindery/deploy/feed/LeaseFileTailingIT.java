@@ -1,18 +1,28 @@
 package bindery.deploy.feed;
 
+import static bindery.deploy.judge.MessageAssertions.assertNoJavaInternals;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.feeder.Feeders;
+import bindery.deploy.testbed.monitoring.BrowserTab;
+import bindery.deploy.testbed.network.Http;
 import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.Terminal;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.deploy.testbed.router.SocketRequestor.Answer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AutoClose;
@@ -23,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests {@code bindery feed kea-csv --follow} on a lease file that is continuously written and
  * cleaned up, while the tailer and a node are killed. At the end every node must hold exactly the
- * leases in the file.
+ * leases in the file. Also tests what operators see of a feeder that is quiet or has stopped.
  */
 final class LeaseFileTailingIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -145,5 +155,65 @@ final class LeaseFileTailingIT {
         .isGreaterThan(1);
     assertThat(tailer.stop(Duration.ofSeconds(20))).as(tailer::log).isZero();
     assertThat(log()).doesNotContain("malformed 1").doesNotContain("rejected 1");
+    assertNoJavaInternals(log());
+    cluster.nodes().forEach(node -> assertNoJavaInternals(node.log()));
+  }
+
+  private static JsonNode quietSource() throws IOException {
+    String status = Http.body(cluster.node(2).httpAddress(), "/status.json");
+    for (JsonNode source : new ObjectMapper().readTree(status).get("sources")) {
+      if (source.get("name").asText().equals("quiet")) {
+        return source;
+      }
+    }
+    return MissingNode.getInstance();
+  }
+
+  @Test
+  void follow_quietAndThenStopped_showsTheTrueLastContactAndOneWarning() throws Exception {
+    Path leases = directory.resolve("quiet.csv");
+    List<String> sample = Files.readAllLines(program.home().resolve("sample/kea-leases6.csv"));
+    Files.write(leases, sample.subList(0, 1));
+    List<String> arguments = List.of("kea-csv", leases.toString(), "--follow", "--source=quiet");
+    String console = "http://" + cluster.node(2).httpAddress() + "/";
+    try (RestartableProcess feeder =
+            Feeders.create(program, directory, "quiet", arguments, cluster.nodes());
+        BrowserTab tab = BrowserTab.open(directory.resolve("browser"), console)) {
+      feeder.start();
+      feeder.awaitLog("resynced");
+      await().atMost(TIMEOUT).until(() -> quietSource().path("quiet_millis").asLong() > 5_000);
+
+      assertThat(cluster.run("source", "list").out()).containsPattern("quiet +\\S+ +0s ago");
+      assertThat(cluster.run("status").out())
+          .containsPattern("source quiet +fed, last contact 0s ago");
+      tab.awaitTrue("/quiet[^]*\\s0 s ago/.test(document.getElementById('sources').innerText)");
+      assertThat(feeder.stop()).isZero();
+    }
+
+    String warning = "feed: source quiet is disconnected";
+    for (Node node : cluster.nodes()) {
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  Http.body(node.httpAddress(), "/readyz")
+                      .contains("source quiet is disconnected"));
+    }
+    JsonNode stopped = quietSource();
+    assertThat(stopped.get("heard_millis").asLong())
+        .isPositive()
+        .isLessThan(stopped.get("quiet_millis").asLong());
+    PackagedProgram.CommandResult redirected = cluster.run("health");
+    assertThat(redirected.exitCode()).as(redirected.err()).isZero();
+    assertThat(redirected.err().lines()).filteredOn(line -> line.contains(warning)).hasSize(3);
+    String health =
+        "bindery health --fail-on-route-risk " + String.join(" ", cluster.serverOptions());
+    try (Terminal terminal = new Terminal(program, directory, health + "; echo exit $?")) {
+      assertThat(terminal.awaitScreen())
+          .startsWith("Routers may lack routes (")
+          .containsOnlyOnce(warning)
+          .contains("Warning: nodes n1, n2, n3: " + warning)
+          .endsWith("exit 3\n");
+    }
   }
 }

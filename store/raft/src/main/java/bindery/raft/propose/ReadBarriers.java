@@ -1,5 +1,6 @@
 package bindery.raft.propose;
 
+import bindery.base.NetworkErrors;
 import bindery.base.Plural;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -130,7 +131,8 @@ public final class ReadBarriers {
     }
     return new ProposalException(
         ProposalException.Kind.NO_LEADER,
-        "cannot confirm that this node's data is current (read barrier): " + cause,
+        "cannot confirm that this node's data is current (read barrier): "
+            + NetworkErrors.describe(cause),
         cause);
   }
 
