@@ -40,6 +40,10 @@ public final class RocksDbOptions implements AutoCloseable {
   private static final double HIGH_PRIORITY_SHARE = 0.5;
   private static final long SHARD_BYTES_MIN = 64L << 20;
   private static final long SHARDS_MAX = 16;
+  // Each flush and compaction appends to the MANIFEST, which every start reads and every checkpoint
+  // copies. By default RocksDB rewrites it only at 1 GiB. It raises this limit by itself if the
+  // list of live files needs more.
+  private static final long MANIFEST_BYTES_MAX = 1L << 20;
 
   // Counters only: without histograms RocksDB does not read the clock for statistics.
   private final Statistics statistics = new Statistics(EnumSet.allOf(HistogramType.class));
@@ -71,6 +75,7 @@ public final class RocksDbOptions implements AutoCloseable {
             .setMaxBackgroundJobs(2)
             .setBytesPerSync(1 << 20)
             .setMaxOpenFiles(-1)
+            .setMaxManifestFileSize(MANIFEST_BYTES_MAX)
             .setInfoLogLevel(InfoLogLevel.INFO_LEVEL)
             .setMaxLogFileSize(8 << 20)
             .setKeepLogFileNum(4);
