@@ -23,6 +23,17 @@ import org.jspecify.annotations.Nullable;
  * that looks for the next shorter prefix would step over all deleted prefixes in between.
  */
 public final class AddressSearch {
+  /** A binding's key and its stored row. */
+  static final class Holder {
+    final BindingKey key;
+    final byte[] row;
+
+    private Holder(BindingKey key, byte[] row) {
+      this.key = key;
+      this.row = row;
+    }
+  }
+
   private final RowReader reader;
   private final long now;
   private final RowTimeConverter converter;
@@ -40,8 +51,8 @@ public final class AddressSearch {
   }
 
   /** Returns the binding that holds the address in the global space, or null. */
-  @Nullable BindingKey findHolder(Ipv6Address address) {
-    BindingKey holder = findHolder(LeaseKey.ofAddress(address));
+  @Nullable Holder findHolder(Ipv6Address address) {
+    Holder holder = findHolder(LeaseKey.ofAddress(address));
     return holder != null
         ? holder
         : candidatePrefixes(address)
@@ -56,6 +67,7 @@ public final class AddressSearch {
     return Stream.concat(Stream.of(LeaseKey.ofAddress(address)), candidatePrefixes(address))
         .map(this::findHolder)
         .filter(Objects::nonNull)
+        .map(holder -> holder.key)
         .distinct()
         .toList();
   }
@@ -66,7 +78,7 @@ public final class AddressSearch {
   }
 
   // Returns null if the lease has no owner or has expired.
-  private @Nullable BindingKey findHolder(LeaseKey lease) {
+  private @Nullable Holder findHolder(LeaseKey lease) {
     BindingKey owner = reader.owner(lease);
     if (owner == null || owner.isRegistered()) {
       return null;
@@ -79,8 +91,8 @@ public final class AddressSearch {
           "a row in column family binding");
     }
     EncodedClientData clientData = new EncodedClientData();
-    clientData.wrap(binding, 0, binding.length);
+    clientData.wrap(binding.clone(), 0, binding.length); // the conversion changes the row
     converter.convert(clientData, () -> owner);
-    return clientData.isLive(lease, now) ? owner : null;
+    return clientData.isLive(lease, now) ? new Holder(owner, binding) : null;
   }
 }

@@ -3,6 +3,7 @@ package bindery.store.scan;
 import bindery.model.Ipv6Address;
 import bindery.store.model.SlowReadException;
 import bindery.store.rocks.PinnedSnapshot;
+import bindery.store.rocks.RowReader;
 import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
@@ -90,21 +91,22 @@ public final class BindingCursor implements AutoCloseable {
     if (selector instanceof BindingSelector.ByClient byClient) {
       List<BindingKey> keys = pinned.reader().bindingsOf(byClient.client());
       keys.removeIf(key -> !links.isEmpty() && !links.contains(key.link()));
-      return new PointRowSource(pinned.reader(), keys);
+      RowReader reader = pinned.reader();
+      return new PointRowSource(keys, key -> reader.get(ColumnFamily.BINDING, key.toBytes()));
     }
     if (selector instanceof BindingSelector.ByAddress byAddress) {
-      return new PointRowSource(
-          pinned.reader(),
-          findByAddress(new AddressSearch(pinned, now, converter), byAddress.address(), links));
+      return findByAddress(new AddressSearch(pinned, now, converter), byAddress.address(), links);
     }
     throw new IllegalArgumentException("unknown type of binding selector: " + selector);
   }
 
-  private static List<BindingKey> findByAddress(
+  private static BindingRowSource findByAddress(
       AddressSearch search, Ipv6Address address, List<Integer> links) {
-    BindingKey holder = search.findHolder(address);
-    boolean matches = holder != null && (links.isEmpty() || links.contains(holder.link()));
-    return matches ? List.of(holder) : List.of();
+    AddressSearch.Holder holder = search.findHolder(address);
+    if (holder == null || !(links.isEmpty() || links.contains(holder.key.link()))) {
+      return new PointRowSource(List.of(), key -> null);
+    }
+    return new PointRowSource(List.of(holder.key), key -> holder.row);
   }
 
   /**

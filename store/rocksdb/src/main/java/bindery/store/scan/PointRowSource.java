@@ -1,22 +1,21 @@
 package bindery.store.scan;
 
-import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a few bindings by key for queries by client or address. Skips keys without a row. */
 final class PointRowSource implements BindingRowSource {
-  private final RowReader reader;
+  private final Function<BindingKey, byte @Nullable []> rows;
   private final Iterator<BindingKey> keys;
   private @Nullable BindingKey current;
 
-  PointRowSource(RowReader reader, List<BindingKey> keys) {
-    this.reader = reader;
+  PointRowSource(List<BindingKey> keys, Function<BindingKey, byte @Nullable []> rows) {
+    this.rows = rows;
     this.keys = keys.iterator();
   }
 
@@ -24,7 +23,7 @@ final class PointRowSource implements BindingRowSource {
   public boolean next(EncodedClientData row) {
     while (keys.hasNext()) {
       BindingKey key = keys.next();
-      byte[] value = reader.get(ColumnFamily.BINDING, key.toBytes());
+      byte[] value = rows.apply(key);
       if (value != null) {
         current = key;
         row.wrap(value, 0, value.length);
