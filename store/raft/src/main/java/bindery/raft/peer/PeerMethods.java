@@ -18,11 +18,14 @@ import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureRequest;
 import bindery.peer.v1.ReleaseCheckpoint;
 import bindery.peer.v1.Released;
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import org.apache.ratis.thirdparty.io.grpc.Drainable;
+import org.apache.ratis.thirdparty.io.grpc.KnownLength;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor.MethodType;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -33,6 +36,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  */
 public final class PeerMethods {
   public static final String SERVICE = "bindery.peer.v1.Peer";
+
+  private static final int SMALL_MESSAGE_BYTES = 4 << 10;
 
   public static final MethodDescriptor<HelloRequest, HelloReply> HELLO =
       method("Hello", MethodType.UNARY, HelloRequest.parser(), HelloReply.parser());
@@ -74,18 +79,33 @@ public final class PeerMethods {
         .build();
   }
 
+  /** Lets gRPC take the bytes directly. It would otherwise copy them through a buffer of 8 KiB. */
+  private static final class EncodedMessage extends ByteArrayInputStream implements Drainable {
+    EncodedMessage(byte[] bytes) {
+      super(bytes);
+    }
+
+    @Override
+    public int drainTo(OutputStream target) throws IOException {
+      return (int) transferTo(target);
+    }
+  }
+
   private record ProtoMarshaller<T extends MessageLite>(Parser<T> parser)
       implements MethodDescriptor.Marshaller<T> {
     @Override
     public InputStream stream(T value) {
-      return new ByteArrayInputStream(value.toByteArray());
+      return new EncodedMessage(value.toByteArray());
     }
 
     @Override
     public T parse(InputStream stream) {
       try {
-        return parser.parseFrom(stream);
-      } catch (InvalidProtocolBufferException e) {
+        // Parsing from the stream would allocate a buffer of 4 KiB for each message.
+        return stream instanceof KnownLength && stream.available() <= SMALL_MESSAGE_BYTES
+            ? parser.parseFrom(stream.readNBytes(stream.available()))
+            : parser.parseFrom(stream);
+      } catch (IOException e) {
         throw Status.INVALID_ARGUMENT
             .withDescription("cannot parse the peer message: " + e.getMessage())
             .withCause(e)
