@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.deploy.kea.FedNode;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.client.DhcpLease;
+import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.process.SystemCommands;
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.StreamSupport;
 
 /**
  * Replaces Kea's lease file with an export, and checks that Kea then renews every client's
@@ -60,6 +64,7 @@ final class ExportJudge {
 
   /** Returns the differences. The node must have all of Kea's leases. */
   List<String> judge(PackagedProgram program, FedNode node) throws IOException {
+    JsonNode original = kea.command("lease6-get-all").at("/arguments/leases");
     kea.process().stop();
     PackagedProgram.CommandResult export =
         program.run(
@@ -74,6 +79,7 @@ final class ExportJudge {
     Files.writeString(kea.leaseFile(), export.out());
     kea.start();
     List<String> wrong = new ArrayList<>();
+    int judged = 0;
     for (Map.Entry<GeneratedClient, List<String>> client : held.entrySet()) {
       List<DhcpLease> reply = client.getKey().renew();
       List<String> renewed = prefixes(reply, true);
@@ -85,16 +91,44 @@ final class ExportJudge {
         continue;
       }
       for (String prefix : client.getValue()) {
-        if (!renewed.contains(prefix) || withdrawn.contains(prefix)) {
+        // A renumbered Kea can lose a lease that it has just renewed. No export can restore that.
+        boolean wasInKea =
+            leasesAt(prefix, original).stream()
+                .anyMatch(
+                    lease ->
+                        lease.get("duid").asText().replace(":", "").equals(client.getKey().duid()));
+        judged += wasInKea ? 1 : 0;
+        if (wasInKea && (!renewed.contains(prefix) || withdrawn.contains(prefix))) {
           wrong.add(
-              "export: client %s loses %s, and gets %s"
-                  .formatted(client.getKey().peer(), prefix, renewed));
+              "export: client %s loses %s, and gets %s; Kea had %s, and the export has %s"
+                  .formatted(
+                      client.getKey().peer(),
+                      prefix,
+                      renewed,
+                      leasesAt(prefix, original),
+                      export
+                          .out()
+                          .lines()
+                          .filter(row -> isAt(prefix, row.split(",", 2)[0]))
+                          .toList()));
         }
       }
     }
-    System.out.printf(
-        "export: judged %d prefixes%n", held.values().stream().mapToInt(List::size).sum());
+    int granted = held.values().stream().mapToInt(List::size).sum();
+    System.out.printf("export: judged %d of %d prefixes%n", judged, granted);
+    assertThat(judged).isGreaterThan(granted * 9 / 10);
     return wrong;
+  }
+
+  private static List<JsonNode> leasesAt(String prefix, JsonNode leases) {
+    return StreamSupport.stream(leases.spliterator(), false)
+        .filter(lease -> isAt(prefix, lease.get("ip-address").asText()))
+        .toList();
+  }
+
+  private static boolean isAt(String prefix, String address) {
+    return address.contains(":")
+        && prefix.contains(HexFormat.of().formatHex(SimulatedRelayHop.parseAddress(address)));
   }
 
   private static List<String> prefixes(List<DhcpLease> reply, boolean isValid) {

@@ -37,6 +37,10 @@ final class GeneratedClient {
     return "0003000102005e%04x%x%x".formatted(relay.port(), relay.role().digit, number);
   }
 
+  String duid() {
+    return duid(relay, number);
+  }
+
   GeneratedRelay relay() {
     return relay;
   }
