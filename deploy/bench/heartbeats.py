@@ -5,12 +5,15 @@ import itertools
 import queue
 import threading
 import time
+from collections.abc import Callable
 from typing import Any
 
 from etcd import embedded, varint
 
 INTERVAL_SECONDS = 0.1
 STREAM_SECONDS_MAX = 3600
+# Each feeder has its own connection, because a node limits the streams of one.
+CHANNEL_OPTIONS = [("grpc.use_local_subchannel_pool", 1)]
 # Field numbers and values of feed.proto.
 OPEN, BATCH = 1, 2
 BEGIN_SYNC, END_SYNC, ALIVE = 2, 3, 4
@@ -41,19 +44,24 @@ class Feeder:
         self.sequence += len(kinds)
 
 
+def open_plain_channel(server: str) -> Any:
+    # The module has no type hints.
+    return importlib.import_module("grpc").insecure_channel(server, CHANNEL_OPTIONS)
+
+
 class Heartbeats:
     """Sends ten heartbeats a second. The sources take turns, so the number of log entries does not depend on theirs."""
 
-    def __init__(self, server: str, existing_source: str) -> None:
+    def __init__(self, server: str, existing_source: str, open_channel: Callable[[str], Any] = open_plain_channel) -> None:
         self.server = server
+        self.open_channel = open_channel
         self.channels: list[Any] = []
         self.feeders = [self.connect(existing_source, 0)]
         self.stopped = threading.Event()
         self.result = concurrent.futures.ThreadPoolExecutor(1).submit(self.run)
 
     def connect(self, source: str, seconds_ahead: int) -> Feeder:
-        # Each feeder has its own connection, because a node limits the streams of one. The module has no type hints.
-        self.channels.append(importlib.import_module("grpc").insecure_channel(self.server, [("grpc.use_local_subchannel_pool", 1)]))
+        self.channels.append(self.open_channel(self.server))
         return Feeder(self.channels[-1], source, seconds_ahead)
 
     def add_source(self, seconds_ahead: int = 0) -> None:

@@ -44,8 +44,9 @@ class Queries:
 class UdpQueries(Queries):
     """Queries by address, as a CMTS sends them after a reboot."""
 
-    def __init__(self, count: int, client_count: int) -> None:
+    def __init__(self, count: int, client_count: int, in_flight: int = IN_FLIGHT) -> None:
         super().__init__(count, client_count)
+        self.in_flight = in_flight
         self.messages = [self.message(index, BY_ADDRESS, relay.option(relay.ADDRESS, address + bytes(8)))
                          for index, address in enumerate(self.addresses)]
 
@@ -59,7 +60,7 @@ class UdpQueries(Queries):
             connection.connect(("::1", port))
             try:
                 for index, message in enumerate(self.messages):
-                    if index >= IN_FLIGHT:
+                    if index >= self.in_flight:
                         replies.append(connection.recv(2048))
                     connection.send(message)
                 while len(replies) < len(self.messages):

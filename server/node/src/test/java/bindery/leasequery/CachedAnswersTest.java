@@ -14,6 +14,7 @@ import bindery.store.StoreView;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -55,7 +56,11 @@ final class CachedAnswersTest {
     fixture.start();
     // The server loads its ID, and then the JIT warm-up reads the store and closes its view.
     await().until(() -> diskReaders.size() == 2);
-    await().until(() -> catchThrowable(lastView.get()::level) instanceof IllegalStateException);
+    await()
+        .until(
+            () ->
+                catchThrowable(Objects.requireNonNull(lastView.get())::level)
+                    instanceof IllegalStateException);
     diskReaders.clear();
   }
 
