@@ -67,7 +67,6 @@ final class LookupBench implements Callable<Integer> {
       find(lookup, "mac", FindLeasesRequest.newBuilder().setAny("02:11:00:00:00:00"));
       find(lookup, "interface_id", FindLeasesRequest.newBuilder().setInterfaceId("ge-0/0/99"));
       find(lookup, "hostname", FindLeasesRequest.newBuilder().setHostname("pc7.example.net"));
-      // Digits may be part of a MAC address, so that search decodes every row.
       find(lookup, "match_text", FindLeasesRequest.newBuilder().setMatch("GE-0/0/99"));
       find(lookup, "match_digits", FindLeasesRequest.newBuilder().setMatch("99:99:99"));
       measure(

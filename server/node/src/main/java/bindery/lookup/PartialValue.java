@@ -5,11 +5,13 @@ import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
+import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -23,8 +25,9 @@ final class PartialValue implements SearchKey.Scanned {
   private static final Pattern MAC_PART =
       Pattern.compile("[0-9a-f]*+(?:[-:. ](?:[0-9a-f]{2})++(?=[-:. ]))*+(?:[-:. ][0-9a-f]*+)?");
 
-  private static final Pattern ASCII = Pattern.compile("\\p{ASCII}*");
-  private static final Pattern DIGITS = Pattern.compile("[-0-9a-fx. ]*");
+  private static final Pattern NOT_ASCII = Pattern.compile("\\P{ASCII}");
+  private static final Pattern ENTERPRISE = Pattern.compile("^\\d*:");
+  private static final Pattern HEX_ID_PART = Pattern.compile("(?:0?x)?([0-9a-f]*)");
 
   private final String typed;
   private final String part;
@@ -96,15 +99,48 @@ final class PartialValue implements SearchKey.Scanned {
     return false;
   }
 
-  // A row stores MAC addresses and enterprise numbers in binary, and patterns ignore only the case
-  // of ASCII letters. If the text has no other piece, every row must be decoded.
+  // A row stores MAC addresses, some IDs and enterprise numbers in binary, and patterns ignore only
+  // the case of ASCII letters.
   @Override
   public List<Bytes> patterns() {
-    return Arrays.stream(part.split(":", -1))
-        .filter(piece -> ASCII.matcher(piece).matches() && !DIGITS.matcher(piece).matches())
-        .max(Comparator.comparingInt(String::length))
-        .map(piece -> Bytes.wrap(piece.getBytes(StandardCharsets.US_ASCII)))
-        .stream()
-        .toList();
+    String id = ENTERPRISE.matcher(part).replaceFirst("");
+    String ascii =
+        NOT_ASCII.splitAsStream(id).max(Comparator.comparingInt(String::length)).orElse("");
+    List<Bytes> patterns = new ArrayList<>();
+    patterns.add(Bytes.wrap(ascii.getBytes(StandardCharsets.US_ASCII)));
+    Matcher hex = HEX_ID_PART.matcher(id);
+    for (int skipped = 0; skipped <= 1; skipped++) {
+      if (hex.matches()) {
+        patterns.add(wholeOctets(hex.group(1), skipped));
+      }
+      if (!macDigits.isEmpty() && (firstGroupLength < 0 || firstGroupLength % 2 == skipped)) {
+        Bytes octets = wholeOctets(macDigits, skipped);
+        patterns.add(octets);
+        patterns.addAll(inLinkLocalAddress(octets));
+      }
+    }
+    return patterns.contains(Bytes.EMPTY) ? List.of() : patterns;
+  }
+
+  private static Bytes wholeOctets(String digits, int skipped) {
+    int length = (digits.length() - skipped) / 2 * 2;
+    return length == 0 ? Bytes.EMPTY : Bytes.parseHex(digits.substring(skipped, skipped + length));
+  }
+
+  // RFC 4291 appendix A inverts a bit of the first octet, and inserts ff:fe after the third.
+  private static List<Bytes> inLinkLocalAddress(Bytes octets) {
+    List<Bytes> forms = new ArrayList<>();
+    for (int start = 0; start + octets.size() <= SearchKey.ByHardwareAddress.MAC_SIZE; start++) {
+      ByteArrayOutputStream form = new ByteArrayOutputStream();
+      for (int i = 0; i < octets.size(); i++) {
+        if (i > 0 && start + i == 3) {
+          form.write(0xff);
+          form.write(0xfe);
+        }
+        form.write(start + i == 0 ? octets.at(i) ^ 2 : octets.at(i));
+      }
+      forms.add(Bytes.wrap(form.toByteArray()));
+    }
+    return forms;
   }
 }

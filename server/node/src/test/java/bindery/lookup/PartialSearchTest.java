@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.log.v1.Exchange;
 import bindery.lookup.LookupFixture.Hop;
+import bindery.query.QueryStoreFixture;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeasesResponse;
@@ -25,6 +26,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class PartialSearchTest {
   private static final String RELAY = "000300010200000000aa";
   private static final String NETWORK = "2001:db8:a::";
+
+  private static final String LINK = "20010db8000a00000000000000000005";
+
+  /** The link-local address of a client with the MAC address 64:66:b3:c4:d5:e6. */
+  private static final String EUI64_PEER = "fe800000000000006666b3fffec4d5e6";
 
   private static LookupFixture fixture;
 
@@ -47,7 +53,10 @@ final class PartialSearchTest {
                     18, "00ff" + ascii("slot"), 37, ascii("pppoe-user"), 79, "000102005e10aa0b"))),
         relayed(grant("00020000abcd03", NETWORK + 3), new Hop("::", Map.of(37, ascii("zq"))))
             .clearRemoteIds(),
-        grant("00030001c8d7190b0c0d", NETWORK + 4));
+        grant("00030001c8d7190b0c0d", NETWORK + 4),
+        grant("00020000abcd05", NETWORK + 5)
+            .setRelayed(true)
+            .setRelayData(QueryStoreFixture.hex("00".repeat(16) + "0c00" + LINK + EUI64_PEER)));
   }
 
   private static Exchange.Builder named(String duid, int host, String hostname) {
@@ -101,6 +110,28 @@ final class PartialSearchTest {
           """)
   void match_findsExactlyTheLeasesThatContainTheText(String text, String expected) {
     assertThat(hosts(request().setMatch(text))).isEqualTo(expected);
+  }
+
+  // The scan skips rows by byte patterns, and none of these forms is in a row as it is typed.
+  @ParameterizedTest
+  @CsvSource({
+    "64:66:b3:c4:d5:e6, 5",
+    "6466b3c4d5e6, 5",
+    "6466.b3c4.d5e6, 5",
+    "02-00-5e-10-aa-0b, 2",
+    "0x00ff736c6f74, 2",
+    "b\u00fcro, 2",
+    "32473:line-4711, 1"
+  })
+  void match_everyPartOfAValue_findsItsLease(String value, String host) {
+    for (int from = 0; from < value.length(); from++) {
+      for (int to = from + 1; to <= value.length(); to++) {
+        String part = value.substring(from, to);
+        if (!part.matches("[-:.]") && !"32473".contains(part)) {
+          assertThat(hosts(request().setMatch(part))).as(part).contains(host);
+        }
+      }
+    }
   }
 
   @Test
