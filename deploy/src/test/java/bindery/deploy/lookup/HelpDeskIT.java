@@ -8,6 +8,8 @@ import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import bindery.deploy.testbed.process.RestartableProcess;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +18,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
@@ -76,7 +79,9 @@ final class HelpDeskIT {
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
-    assertThat(run("link", "put", "access", "2001:db8:a::/64").exitCode()).isZero();
+    assertThat(
+            run("link", "put", "access", "2001:db8:a::/64", "--pool=3fff:0:0:200::/56").exitCode())
+        .isZero();
     Path file = Files.writeString(directory.resolve("leases.csv"), HEADER);
     feeder =
         cluster
@@ -124,6 +129,11 @@ final class HelpDeskIT {
   }
 
   private static void search(String value) throws Exception {
+    search("", value);
+  }
+
+  private static void search(String kind, String value) throws Exception {
+    tab.evaluate("document.getElementById('search-key').value = '" + kind + "'");
     tab.type("#search-value", value);
     tab.pressEnter();
   }
@@ -159,7 +169,7 @@ final class HelpDeskIT {
 
     tab.awaitText("#search-status", "1 lease for host name gateway-9.");
     assertThat(tab.text("#search-results"))
-        .contains(PREFIX, BEN.mac(), BEN.line())
+        .contains(PREFIX, BEN.mac(), BEN.line(), "fe80::1")
         .doesNotContain(ANNA.mac());
     tab.awaitText("#timeline-table", "still held", "released");
     checkScreens("online");
@@ -175,6 +185,72 @@ final class HelpDeskIT {
             log -> assertThat(log).containsPattern("event=lookup by=http-spreadsheet .*gateway-9"));
     assertThat(run("lease", "find", BEN.mac()).err())
         .isEqualTo("1 lease found for MAC address " + BEN.mac() + "\n");
+  }
+
+  @Test
+  void partOfAValueOrARelay_findsTheCurrentLeases() throws Exception {
+    search("GATEW");
+    tab.awaitText("#search-status", "for GATEW (as", "as a part of a value");
+    tab.evaluate("document.querySelector('#search-status button').click()");
+
+    tab.awaitText("#search-status", "1 lease for a line, host name or MAC address that contains");
+    assertThat(tab.text("#search-results")).contains(PREFIX, BEN.line());
+    tab.awaitText("#timeline-table", "still held");
+    assertThat(tab.evaluate("location.hash")).contains("find=GATEW&by=match");
+    checkScreens("match");
+
+    search("relay", "2001:db8:a::1");
+    tab.awaitText("#search-status", "1 lease for link-address 2001:db8:a::1.");
+    assertThat(save("#search-status", "bindery-leases.xlsx")).contains(PREFIX, BEN.mac());
+  }
+
+  @Test
+  void subscriberWithoutRelayData_hasNoNextHop_andASearchByLineWarns() throws Exception {
+    long now = Instant.now().getEpochSecond();
+    Files.writeString(
+        directory.resolve("leases.csv"),
+        "3fff:0:0:200::,00:03:00:01:02:00:5e:00:53:0c,7200,%d,1,7200,2,1,56,0,0,pilot.example.net.,,0,\n"
+            .formatted(now + 7_200),
+        StandardOpenOption.APPEND);
+    awaitExitCode(0, "lease", "find", "pilot");
+
+    search("pilot");
+    tab.awaitText(
+        "#search-results", "3fff:0:0:200::/56", "neither relay data nor a leased address");
+    checkScreens("no-next-hop");
+    search("ge-0/0/12");
+    tab.awaitText("#search-status", "No lease found", "1 live lease lacks relay data");
+    checkScreens("no-relay-data");
+
+    CommandResult history = run("lease", "history", "--interface-id=ge-0/0/12", "--at=@" + now);
+    assertThat(history.exitCode()).isEqualTo(4);
+    assertThat(history.out()).contains("no lease");
+    assertThat(history.err()).contains("Warning: 1 live lease lacks relay data");
+    JsonNode reply = api().get(200, "history", "interface_id=ge-0/0/12", "at=@" + now);
+    assertThat(reply.get("result").asText()).isEqualTo("unknown");
+    assertThat(reply.findValuesAsText("reason")).containsExactly("no_relay_data");
+    tab.awaitText("#relay-data", "1 live lease without relay data");
+    tab.screenshot(Path.of("target", "console-relays.png"), "#bindings");
+  }
+
+  private static HttpApiClient api() throws IOException {
+    return new HttpApiClient(program, "http://" + cluster.node(1).httpAddress(), List.of());
+  }
+
+  private static JsonNode holdersAt(Instant time) throws IOException {
+    return api().get(200, "history", "q=3fff:0:0:1ab::5", "at=@" + time.getEpochSecond());
+  }
+
+  @Test
+  void abuseScript_getsTheSoleHolderOrNobody() throws IOException {
+    assertThat(holdersAt(abuse).get("sole_holder").asText()).isEqualTo(ANNA.duid());
+
+    JsonNode unused =
+        api().get(200, "history", "q=2001:db8:a::77", "at=@" + abuse.getEpochSecond());
+    assertThat(unused.get("result").asText()).isEqualTo("nobody");
+    JsonNode both = api().get(200, "history", "q=3fff:0:0:1ab::5");
+    assertThat(both.findValuesAsText("client")).containsExactly(ANNA.duid(), BEN.duid());
+    assertThat(both.get("sole_holder").isNull()).isTrue();
   }
 
   @Test

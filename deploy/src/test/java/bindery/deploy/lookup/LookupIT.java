@@ -1,5 +1,6 @@
 package bindery.deploy.lookup;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -7,6 +8,8 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.MutualTlsCluster;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +20,9 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -35,12 +41,13 @@ final class LookupIT {
 
   @TempDir private static Path directory = Path.of("");
 
+  private static PackagedProgram program;
   private static MutualTlsCluster cluster;
   private static long grantTime;
 
   @BeforeAll
   static void startAndFeed() throws Exception {
-    PackagedProgram program = PackagedProgram.unpack(directory);
+    program = PackagedProgram.unpack(directory);
     cluster = new MutualTlsCluster(program, Files.createDirectories(directory.resolve("cluster")));
     cluster.startAll();
     String pki = cluster.caDirectory().toString();
@@ -97,6 +104,23 @@ final class LookupIT {
     return cluster.run("", "desk", all.toArray(String[]::new));
   }
 
+  private static CommandResult query(String input, String... arguments) {
+    List<String> all = new ArrayList<>(List.of("query"));
+    all.addAll(List.of(arguments));
+    all.addAll(List.of("--tls", "--server", "127.0.0.1:" + cluster.leasequeryTlsPort(1)));
+    return cluster.run(input, "desk", all.toArray(String[]::new));
+  }
+
+  /** Returns a client with the named certificate, or with none if the name is empty. */
+  private static HttpApiClient api(String client) throws IOException {
+    List<String> options = new ArrayList<>(cluster.tlsOptions(client));
+    options.set(0, "--cacert");
+    return new HttpApiClient(
+        program,
+        "https://" + cluster.node(1).httpAddress(),
+        client.isEmpty() ? options.subList(0, 2) : options);
+  }
+
   @Test
   @Order(1)
   void find_byEachIdentifier_namesTheCustomer() throws IOException {
@@ -124,6 +148,39 @@ final class LookupIT {
                 assertThat(ask(3, "lease", "find", flag.get(0), flag.get(1)).out())
                     .contains(ALICE)
                     .doesNotContain(BOB));
+  }
+
+  @Test
+  @Order(1)
+  void find_byAPartOrARelay_listsTheLeases() {
+    CommandResult exact = ask(1, "lease", "find", "0/0/7");
+    assertThat(exact.exitCode()).isEqualTo(4);
+    assertThat(exact.err()).contains("use --match").doesNotContain("Warning");
+
+    assertThat(ask(1, "lease", "find", "--match", "GE-0/0").out())
+        .contains(ALICE, "next hop fe80::1 (from the relay data)")
+        .doesNotContain(BOB);
+    assertThat(ask(1, "lease", "find", "--relay", "2001:db8:b::1").out())
+        .contains(BOB)
+        .doesNotContain(ALICE);
+
+    CommandResult cut = ask(1, "lease", "find", "--relay", RELAY, "--limit=1");
+    assertThat(cut.exitCode()).isEqualTo(6);
+    assertThat(cut.out()).contains(ALICE);
+    assertThat(cut.err()).contains("more leases match");
+  }
+
+  @Test
+  @Order(1)
+  void queryRemote_takesTheRemoteIdThatFindPrints() {
+    CommandResult refused = query("", "remote", "32473:line-7");
+    assertThat(refused.exitCode()).isEqualTo(2);
+    assertThat(refused.err()).contains("add --text");
+
+    assertThat(query("", "remote", "--text", "32473:line-7").out()).contains(ALICE);
+    CommandResult misread = query("", "remote", "32473:4711");
+    assertThat(misread.exitCode()).isEqualTo(4);
+    assertThat(misread.err()).contains("add --text");
   }
 
   @Test
@@ -171,6 +228,133 @@ final class LookupIT {
 
   @Test
   @Order(4)
+  void httpApi_namesAPastHolder_onlyToAViewer() throws IOException {
+    String[] question = {"q=3fff:0:0:1ab::5", "at=" + Instant.ofEpochSecond(grantTime)};
+    HttpApiClient desk = api("desk");
+
+    JsonNode held = desk.get(200, "history", question);
+    assertThat(held.get("result").asText()).isEqualTo("held");
+    assertThat(held.findValuesAsText("client")).containsExactly(ALICE);
+    assertThat(held.findValuesAsText("end")).containsExactly("released");
+
+    HttpApiClient plain =
+        new HttpApiClient(program, "http://" + cluster.node(1).httpAddress(), List.of());
+    for (HttpApiClient stranger : List.of(api(""), api("kea-1"), plain)) {
+      assertThat(stranger.get(403, "history", question).toString()).doesNotContain(ALICE);
+      assertThat(stranger.get(403, "leases", "match=pc").get("error").asText())
+          .isEqualTo("forbidden");
+    }
+    cluster
+        .node(1)
+        .awaitLog(
+            log ->
+                assertThat(log)
+                    .containsPattern(
+                        "event=lookup by=http-api \\S+ who=\"viewer desk\" call=history"
+                            + " search=\"3fff:0:0:1ab::5 at ")
+                    .containsPattern("event=lookup_refused by=http-api .*/api/v1/history"));
+
+    assertThat(desk.violations(200, "history", held.<ObjectNode>deepCopy().put("result", "none")))
+        .isNotEmpty();
+    assertThat(desk.violations(200, "history", held.<ObjectNode>deepCopy().put("extra", 1)))
+        .isNotEmpty();
+  }
+
+  @Test
+  @Order(4)
+  void httpApi_tellsNobodyFromUnknownAndFromAnError() throws IOException {
+    HttpApiClient desk = api("desk");
+
+    JsonNode found = desk.get(200, "leases", "match=5e:", "limit=1");
+    assertThat(found.get("result").asText()).isEqualTo("found");
+    assertThat(found.get("truncated").asBoolean()).isTrue();
+    assertThat(desk.get(200, "leases", "q=3fff:0:0:1ab::5").get("result").asText())
+        .isEqualTo("nobody");
+    JsonNode early = desk.get(200, "history", "q=3fff:0:0:1ab::5", "at=2020-03-17 14:00 +01:00");
+    assertThat(early.get("result").asText()).isEqualTo("unknown");
+    assertThat(early.toString()).doesNotContain("nobody");
+    assertThat(desk.get(400, "history", "q=3fff::5", "at=2020-03-17 14:00").toString())
+        .contains("has no zone");
+    // This is what the node receives if a script does not encode the plus sign.
+    assertThat(desk.get(400, "history", "q=3fff::5", "at=2020-03-17T14:00:05 01:00").has("result"))
+        .isFalse();
+    assertThat(desk.get(400, "leases", "q=pc7", "limit=10001").toString()).contains("too high");
+  }
+
+  private static String lease(int client, String lease, int valid, String relays) {
+    return String.format(
+        Locale.ROOT,
+        "{\"op\":\"put\",\"client\":\"00020000abce0%d\",\"%s\":\"%s\",\"preferred\":60,"
+            + "\"valid\":%d,\"cltt\":%d%s}\n",
+        client,
+        lease.contains("/") ? "prefix" : "address",
+        lease,
+        valid,
+        grantTime,
+        relays.isEmpty() ? "" : ",\"relays\":[" + relays.replace('\'', '"') + "]");
+  }
+
+  @Test
+  @Order(5)
+  void nextHop_isTheOneThatARelayInstalls() throws IOException {
+    String upstream = "{'hop':1,'link':'::','peer':'2001:db8:ff::2'},";
+    feed(
+        lease(
+                1,
+                "3fff:c:1::/48",
+                7_200,
+                upstream + "{'hop':0,'link':'2001:db8:c::1','peer':'fe80::c1'}")
+            + lease(2, "3fff:c:2::/48", 7_200, "")
+            + lease(2, "2001:db8:c::21", 9_000, "")
+            + lease(2, "2001:db8:c::22", 7_200, "")
+            + lease(3, "3fff:c:3::/48", 7_200, "")
+            + lease(3, "2001:db8:c::31", 8_000, "")
+            + lease(3, "2001:db8:c::32", 9_000, "")
+            + lease(4, "3fff:c:4::/48", 7_200, "")
+            + lease(
+                5, "3fff:c:5::/48", 7_200, "{'hop':0,'link':'2001:db8:c::1','peer':'ff02::1'}"));
+    String clients =
+        IntStream.rangeClosed(1, 5).mapToObj(n -> "00020000abce0" + n + "\n").collect(joining());
+    CommandResult routes = query(clients, "client", "-", "-o", "routes", "--interface", "port9");
+
+    List<String> shown = new ArrayList<>();
+    List<String> reasons = new ArrayList<>();
+    for (JsonNode lease : api("desk").get(200, "leases", "q=3fff:c::/32").get("leases")) {
+      JsonNode hop = lease.get("next_hop");
+      reasons.add(hop.get("reason").asText());
+      if (hop.get("address").isNull()) {
+        assertThat(routes.err()).contains(hop.get("description").asText());
+      } else {
+        shown.add(lease.get("lease").asText() + " via " + hop.get("address").asText());
+      }
+    }
+    assertThat(reasons)
+        .containsExactly(
+            "relay_data", "leased_address", "uncertain_address", "no_relay_data", "invalid_peer");
+    assertThat(
+            Pattern.compile("\\S+ via \\S+")
+                .matcher(routes.out())
+                .results()
+                .map(MatchResult::group))
+        .containsExactlyInAnyOrderElementsOf(shown);
+    assertThat(ask(1, "lease", "find", "3fff:c:4::/48").out())
+        .contains("no next hop: the server has neither relay data nor a leased address");
+  }
+
+  @Test
+  @Order(6)
+  void searchByLine_whileLeasesLackRelayData_warnsAndKeepsItsExitCode() throws IOException {
+    CommandResult found = ask(1, "lease", "find", "--subscriber-id", "customer 4712");
+
+    assertThat(found.exitCode()).isEqualTo(4);
+    // Seven were fed without it. Answers omit it for the eighth, after its client's direct release.
+    assertThat(found.err()).contains("Warning: 8 live leases lack relay data");
+    assertThat(api("desk").get(200, "leases", "subscriber_id=customer 4712").get("result").asText())
+        .isEqualTo("unknown");
+  }
+
+  @Test
+  @Order(7)
   void relayList_showsAQueryAtAnotherNode_andNamesAStoppedNode() throws InterruptedException {
     CommandResult query =
         cluster.run(
