@@ -27,21 +27,30 @@ def number(field: int, value: int) -> bytes:
 class Feeder:
     """Holds one feed stream, and waits for the acknowledgement of each batch."""
 
-    def __init__(self, channel: Any, source: str, seconds_ahead: int) -> None:
+    def __init__(self, channel: Any, source: str, seconds_ahead: int, epoch: int = 1) -> None:
         self.seconds_ahead = seconds_ahead
         self.sequence = 1
         self.requests: queue.Queue[bytes] = queue.Queue()
         self.responses = channel.stream_stream("/bindery.v1.Feed/Stream")(iter(self.requests.get, b""), timeout=STREAM_SECONDS_MAX)
-        self.call(OPEN, embedded(1, source.encode()) + embedded(2, b"heartbeats") + number(3, 1) + number(4, LONG_RUNNING))
+        self.call(OPEN, embedded(1, source.encode()) + embedded(2, b"heartbeats") + number(3, epoch) + number(4, LONG_RUNNING))
 
-    def call(self, kind: int, body: bytes) -> None:
+    def call(self, kind: int, body: bytes) -> bytes:
         self.requests.put(embedded(kind, body))
-        next(self.responses)
+        return bytes(next(self.responses))
 
     def send(self, *kinds: int) -> None:
-        items = b"".join(embedded(2, embedded(kind, b"")) for kind in kinds)
-        self.call(BATCH, number(1, self.sequence) + items + number(3, int(1000 * (time.time() + self.seconds_ahead))))
-        self.sequence += len(kinds)
+        """Sends one empty item of each kind."""
+        self.send_items([embedded(kind, b"") for kind in kinds])
+
+    def send_items(self, items: list[bytes]) -> bytes:
+        """Sends encoded items as one batch, and returns the encoded response."""
+        batch = b"".join(embedded(2, item) for item in items)
+        response = self.call(BATCH, number(1, self.sequence) + batch + number(3, int(1000 * (time.time() + self.seconds_ahead))))
+        self.sequence += len(items)
+        return response
+
+    def close(self) -> None:
+        self.requests.put(b"")
 
 
 def open_plain_channel(server: str) -> Any:
