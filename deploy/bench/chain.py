@@ -164,7 +164,11 @@ class Drill:
             killed = bindery.leader(site.cluster) if is_leader_killed else None
             if killed:
                 threading.Timer(storm.SECONDS / 2, site.cluster.end, (killed, signal.SIGKILL)).start()
-            figures = site.storm([node for node in bindery.NODES if node != killed])
+            queried = [node for node in bindery.NODES if node != killed]
+            pids = [site.cluster.pid(node) for node in queried]
+            cpu_before = nodes.processor_seconds(pids)
+            figures = site.storm(queried)
+            figures["node_cpu_seconds"] = round(nodes.processor_seconds(pids) - cpu_before, 1)
             if feeder == "kea-ha":
                 figures["new_gaps"] = round(site.feeder_metric("bindery_kea_gaps_total")) - 1  # each start opens one
         return figures | {"kea_mib_without_bindery": alone, "kea_memory_ratio": round(figures["kea_mib"] / alone, 2)}

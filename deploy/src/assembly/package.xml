@@ -80,6 +80,7 @@
     <file><source>../NOTICE</source><outputDirectory>.</outputDirectory></file>
     <file><source>classes/classes.txt</source><outputDirectory>lib</outputDirectory></file>
     <file><source>classes/compiler-directives.json</source><outputDirectory>lib</outputDirectory></file>
+    <file><source>classes/compiler-directives-udp.json</source><outputDirectory>lib</outputDirectory></file>
     <file><source>target/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
     <file><source>debian/default</source><outputDirectory>etc/default</outputDirectory><destName>bindery</destName></file>
     <file><source>debian/default-backup</source><outputDirectory>etc/default</outputDirectory><destName>bindery-backup</destName></file>

@@ -3,13 +3,20 @@ package bindery.deploy.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.PackagedProgram;
+import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests what a node reports if its Java runtime lacks modules or cannot load native code. */
+/**
+ * Tests what a node reports if its Java runtime lacks modules or cannot load native code, and which
+ * compiler directives it loads.
+ */
 final class JavaRuntimeIT {
   @TempDir private Path directory = Path.of("");
 
@@ -34,6 +41,27 @@ final class JavaRuntimeIT {
     assertThat(runNode("--limit-modules=java.se,jdk.management,jdk.unsupported"))
         .anyMatch(line -> line.contains("event=ready"))
         .allMatch(line -> line.contains("event=") || line.contains("lacks the module jdk.jfr"));
+  }
+
+  // Compiling that code would slow down a cold storm, in which relays send few queries.
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void node_onlyIfItOffersUdp_letsC2CompileSmallQueries(boolean offersUdp) throws Exception {
+    String udp = "BINDERY_LEASEQUERY_UDP_LISTEN=127.0.0.1:" + Ports.freeBase();
+    String jcmd = System.getProperty("java.home") + "/bin/jcmd";
+    NodeStartup.run(
+        offersUdp ? List.of("env", udp) : List.of(),
+        PackagedProgram.unpack(directory),
+        directory,
+        directory.resolve("log"),
+        "",
+        pid -> {
+          String directives =
+              SystemCommands.output(
+                  List.of(jcmd, String.valueOf(pid), "Compiler.directives_print"));
+          assertThat(directives).contains("bindery/query/ClientDataWriter");
+          assertThat(directives.contains("bindery/leasequery/")).isEqualTo(offersUdp);
+        });
   }
 
   @Test

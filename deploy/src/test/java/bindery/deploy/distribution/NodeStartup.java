@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /** Starts a node with only command-line flags, and without the build's JVM options for tests. */
 final class NodeStartup {
@@ -23,6 +24,17 @@ final class NodeStartup {
   /** Runs the node through a wrapper command, such as {@code setpriv}. */
   static void run(
       List<String> wrapper, PackagedProgram program, Path directory, Path log, String javaOptions) {
+    run(wrapper, program, directory, log, javaOptions, pid -> {});
+  }
+
+  /** Passes the node's process ID to a check before it stops the node. */
+  static void run(
+      List<String> wrapper,
+      PackagedProgram program,
+      Path directory,
+      Path log,
+      String javaOptions,
+      LongConsumer check) {
     List<String> arguments = new ArrayList<>(List.of("node", "--data", directory + "/data"));
     int port = Ports.freeBase();
     for (String listener : List.of("leasequery", "api", "raft", "http")) {
@@ -36,6 +48,7 @@ final class NodeStartup {
       await()
           .atMost(Cluster.TIMEOUT)
           .until(() -> !node.isAlive() || node.log().contains("event=ready"));
+      check.accept(node.pid());
     }
   }
 }

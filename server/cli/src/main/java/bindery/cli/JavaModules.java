@@ -10,7 +10,7 @@ final class JavaModules {
 
   private JavaModules() {}
 
-  static boolean isPresent(String module) {
+  private static boolean isPresent(String module) {
     return ModuleLayer.boot().findModule(module).isPresent();
   }
 

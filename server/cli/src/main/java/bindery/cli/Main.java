@@ -1,6 +1,7 @@
 package bindery.cli;
 
 import bindery.base.DaemonThreads;
+import bindery.cli.node.CompilerDirectives;
 import bindery.command.CommandRunner;
 import bindery.command.DnsCacheTtl;
 import bindery.command.ExitCode;

@@ -12,6 +12,7 @@ import bindery.node.Node;
 import bindery.node.NodeStartException;
 import bindery.node.config.ConfigException;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.LeasequerySettings;
 import bindery.node.config.LoopbackWarnings;
 import bindery.node.config.MemberDnsCheck;
 import bindery.node.config.NodeConfig;
@@ -161,6 +162,9 @@ public final class NodeCommand extends BaseCommand {
   }
 
   private int run(ConfigSource source, NodeConfig loaded) {
+    if (loaded.find(LeasequerySettings.UDP_LISTEN).isPresent()) {
+      CompilerDirectives.loadForUdp();
+    }
     Logging.enableNodeLogging(loaded.get(NodeSettings.LOG_FORMAT));
     loaded.warnings().forEach(w -> LOG.warn("event=config_warning {}", w));
     // Before the start, which fails in this layout if it needs a checkpoint.

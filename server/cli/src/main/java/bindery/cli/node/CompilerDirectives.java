@@ -1,7 +1,9 @@
-package bindery.cli;
+package bindery.cli.node;
 
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.function.UnaryOperator;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
 import javax.management.ObjectName;
@@ -10,15 +12,33 @@ import javax.management.ObjectName;
  * Loads the JIT compiler directives that the launcher names. Java's own option for that would print
  * a line on standard output.
  */
-final class CompilerDirectives {
+public final class CompilerDirectives {
+  private static final String PROPERTY = "bindery.compiler.directives";
+  private static final String UDP_FILE = "compiler-directives-udp.json";
+
   private CompilerDirectives() {}
 
   /** Loads the directives, if any. A failure only costs CPU time, so it is a warning. */
-  static void load() {
-    String file = System.getProperty("bindery.compiler.directives");
-    if (file == null || !hasBothCompilers()) {
+  public static void load() {
+    loadFile(UnaryOperator.identity());
+  }
+
+  /**
+   * Also lets C2 compile the path of small queries. That takes seconds of CPU time as soon as a
+   * node has answered a hundred queries of any kind, and pays off only after tens of thousands. So
+   * it is only for nodes that offer UDP. Call it before that code runs, because Java never
+   * reconsiders a method that was excluded.
+   */
+  static void loadForUdp() {
+    loadFile(general -> general.resolveSibling(UDP_FILE));
+  }
+
+  private static void loadFile(UnaryOperator<Path> fromLaunchersFile) {
+    String named = System.getProperty(PROPERTY);
+    if (named == null || !hasBothCompilers()) {
       return;
     }
+    String file = fromLaunchersFile.apply(Path.of(named)).toString();
     String result = add(file);
     if (!result.contains("directives added")) {
       System.err.printf(
@@ -51,7 +71,7 @@ final class CompilerDirectives {
                   new String[] {String[].class.getName()}));
     } catch (JMException | JMRuntimeException e) {
       // Java 17 offers no diagnostic command without this module.
-      return JavaModules.isPresent("jdk.jfr")
+      return ModuleLayer.boot().findModule("jdk.jfr").isPresent()
           ? e.toString()
           : "this Java runtime lacks the module jdk.jfr";
     }
