@@ -34,6 +34,7 @@ final class CachedAnswersTest {
   private final Queue<String> diskReaders = new ConcurrentLinkedQueue<>();
   private final AtomicReference<StoreView> lastView = new AtomicReference<>();
   private volatile CompletableFuture<Boolean> disk = CompletableFuture.completedFuture(true);
+  private volatile Runnable afterPinning = () -> {};
 
   CachedAnswersTest(@TempDir Path directory) throws IOException {
     store = QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of());
@@ -51,6 +52,12 @@ final class CachedAnswersTest {
           lastView.set(view);
           diskReaders.add(Thread.currentThread().getName());
           disk.join();
+          return view;
+        };
+    fixture.cacheOnlyViews =
+        () -> {
+          StoreView view = store.cacheOnlyView();
+          afterPinning.run();
           return view;
         };
     fixture.start();
@@ -133,6 +140,20 @@ final class CachedAnswersTest {
         assertHasClient(answer.get(1), CLIENTS + 1);
         assertThat(diskReaders).hasSize(1);
       }
+    }
+  }
+
+  // The store then caches the metadata of a newer state, and the batch's own is only on the disk.
+  @Test
+  void tcp_updateAndFlushDuringTheBatch_isAnswered() throws IOException {
+    afterPinning =
+        () -> {
+          feed(CLIENTS + 1, CLIENTS + 1);
+          store.view().close();
+          store.flush();
+        };
+    try (RawRequestor requestor = fixture.connect()) {
+      assertHasClient(requestor.send(byRemoteId(1, remote(7))).readAnswer().get(0), 7);
     }
   }
 

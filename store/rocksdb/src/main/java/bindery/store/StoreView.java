@@ -98,6 +98,14 @@ public final class StoreView implements AutoCloseable {
     }
   }
 
+  private StoreView(StoreView original) {
+    pinned = original.pin();
+    reader = original.reader;
+    metadata = original.metadata;
+    applied = original.applied;
+    time = original.time;
+  }
+
   private RowReader checkOpen() {
     if (closed) {
       throw new IllegalStateException(
@@ -517,9 +525,12 @@ public final class StoreView implements AutoCloseable {
     return pinned.isCacheOnly();
   }
 
-  /** Opens another view of the same snapshot, with its own read time. The caller closes it. */
+  /**
+   * Opens another view of the same snapshot, with its own read time. It reads no row, so it also
+   * succeeds for a cache-only view whose metadata has left the memory. The caller closes it.
+   */
   public StoreView duplicate() {
-    return new StoreView(pin());
+    return new StoreView(this);
   }
 
   /** Takes another reference to the snapshot, which the caller must release. */
