@@ -114,7 +114,19 @@ public final class LeaseLookup implements AutoCloseable {
         || search.hasFoundLiveLease(DhcpTime.ofUnixSeconds(summary.getTime()))) {
       return;
     }
-    long lacking = recentCensus(pacer).leasesWithoutRelayData();
+    long lacking;
+    try {
+      lacking = recentCensus(pacer).leasesWithoutRelayData();
+    } catch (LookupException e) {
+      if (e.kind() == LookupException.Kind.CANCELLED) {
+        throw e;
+      }
+      // The search has finished and can have taken minutes, so the caller still gets its result.
+      summary.addRelayDataWarnings(
+          "live leases may lack relay data, so the subscriber may be online; cannot count them: "
+              + e.getMessage());
+      return;
+    }
     if (lacking > 0) {
       summary.addRelayDataWarnings(
           Plural.of(lacking, "live lease lacks", "live leases lack")

@@ -8,13 +8,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.log.v1.Exchange;
 import bindery.query.QueryStoreFixture;
 import bindery.v1.FindLeasesRequest;
+import bindery.v1.FoundLease;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
+import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
 import bindery.v1.NextHop;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +100,25 @@ final class MissingRelayDataTest {
     assertThat(warnings(request().setAny("port-7"))).isEmpty();
     assertThat(warnings(request().setAny("2001:db8:a::99"))).isEmpty();
     assertThat(warnings(request().setHostname("pc7"))).isEmpty();
+  }
+
+  @Test
+  void searchByLine_countFails_keepsItsResultAndWarns() {
+    fixture.store.feed(onLine(grant(ALICE, PREFIX))).heartbeat().at(START + 4_000).heartbeat();
+    AtomicInteger barriers = new AtomicInteger();
+    fixture.barrier =
+        () ->
+            barriers.incrementAndGet() == 1
+                ? fixture.store.barrier()
+                : CompletableFuture.failedStage(new IOException("no leader"));
+
+    LeasesResponse found = fixture.find(request().setInterfaceId("port-7").setIncludeExpired(true));
+
+    assertThat(found.getLeasesList()).extracting(FoundLease::getLease).containsExactly(PREFIX);
+    assertThat(found.getSummary().getRelayDataWarningsList())
+        .singleElement()
+        .asString()
+        .contains("the subscriber may be online", "no leader");
   }
 
   @Test
