@@ -49,7 +49,8 @@ public final class NetworkErrors {
     if (root instanceof UnresolvedAddressException) {
       return "unknown host";
     }
-    if (root instanceof EOFException) {
+    // The JDK wraps an end of input in messages about its parsers. Our own code throws it directly.
+    if (root instanceof EOFException && (chain.size() > 1 || !hasOwnMessage(root))) {
       return "the connection was closed";
     }
     return chain.stream()

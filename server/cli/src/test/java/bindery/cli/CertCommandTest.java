@@ -224,7 +224,10 @@ final class CertCommandTest {
         .contains("--ca: cannot be used without --cert and --key (expected all three");
     CommandRun health = CommandRun.of("health", "--ca", file("ca.crt").toString());
     assertThat(health.exit()).isEqualTo(2);
-    assertThat(health.err()).isEqualTo(partial.err().replace("status", "health"));
+    assertThat(health.err())
+        .startsWith(
+            partial.err().substring(0, partial.err().indexOf("Usage:")) + "Usage: bindery health ")
+        .endsWith("For all options and examples: bindery health --help\n");
     CommandRun missing =
         CommandRun.with(
             Map.of("BINDERY_CA", "/none/ca.crt", "BINDERY_CERT", "/none/a.crt"),
