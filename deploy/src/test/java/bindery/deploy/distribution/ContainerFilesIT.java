@@ -119,7 +119,12 @@ final class ContainerFilesIT {
     List<String> output = new ArrayList<>(Files.readAllLines(log));
     assertThat(exitCode).as(output.toString()).isZero();
     assertThat(output.remove("OK")).isTrue();
-    assertThat(output.remove(0)).contains("checking only the flags and the environment");
+    int config = arguments.indexOf("--config");
+    assertThat(output.remove(0))
+        .contains(
+            config < 0
+                ? "checking only the flags"
+                : "checking " + arguments.get(config + 1) + ", the flags");
     assertThat(output).allMatch(line -> line.startsWith("Warning: members: "));
   }
 
