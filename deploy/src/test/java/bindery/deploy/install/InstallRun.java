@@ -307,7 +307,9 @@ final class InstallRun {
     assertThat(node.run("command -v bindery").exit()).isNotZero();
     node.runChecked("test ! -e /etc/bindery/bindery.yaml && test -e /etc/bindery/tls/n1.key");
     assertThat(node.runChecked("ls /var/lib/bindery")).isNotBlank();
-    assertThat(node.runChecked("find /etc/systemd/system -name 'bindery*'")).isEmpty();
+    // The guide's drop-in belongs to the operator, so the package leaves it.
+    assertThat(node.runChecked("find /etc/systemd/system -name 'bindery*'").lines())
+        .containsExactly("/etc/systemd/system/bindery.service.d");
     // The other nodes keep answering.
     assertThat(query(machines.get("n2"))).contains(PREFIX);
   }
