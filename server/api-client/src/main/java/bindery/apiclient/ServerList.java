@@ -71,20 +71,15 @@ public final class ServerList implements AutoCloseable {
   private final boolean isLocalNode;
   private final Diagnoser diagnoser;
 
-  @GuardedBy("this")
-  private final @Nullable ManagedChannel[] channels;
+  @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
 
-  @GuardedBy("this")
-  private @Nullable EventLoopGroup loops;
+  @GuardedBy("this") private @Nullable EventLoopGroup loops;
 
-  @GuardedBy("this")
-  private final @Nullable ClientTls tls;
+  @GuardedBy("this") private final @Nullable ClientTls tls;
 
-  @GuardedBy("this")
-  private int current;
+  @GuardedBy("this") private int current;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   public ServerList(List<HostPort> addresses) {
     this(addresses, null);
@@ -228,8 +223,7 @@ public final class ServerList implements AutoCloseable {
   }
 
   // Running calls continue on the old connections.
-  @GuardedBy("this")
-  private void reconnect() {
+  @GuardedBy("this") private void reconnect() {
     Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 

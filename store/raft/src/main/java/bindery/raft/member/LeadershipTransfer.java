@@ -38,8 +38,7 @@ public final class LeadershipTransfer {
   private final String node;
   private final Duration takeoverTimeout;
 
-  @GuardedBy("this")
-  private CompletableFuture<String> current = CompletableFuture.completedFuture("");
+  @GuardedBy("this") private CompletableFuture<String> current = CompletableFuture.completedFuture("");
 
   private interface SuccessorChoice {
     String choose(Map<String, PeerHeartbeats.Reply> replies, long committed)

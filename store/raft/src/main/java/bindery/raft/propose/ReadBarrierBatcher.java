@@ -23,11 +23,9 @@ final class ReadBarrierBatcher {
   private final TimeoutQueue timeouts;
   private final Executor executor;
 
-  @GuardedBy("this")
-  private List<CompletableFuture<ReadPoint>> next = new ArrayList<>();
+  @GuardedBy("this") private List<CompletableFuture<ReadPoint>> next = new ArrayList<>();
 
-  @GuardedBy("this")
-  private boolean inFlight;
+  @GuardedBy("this") private boolean inFlight;
 
   private volatile @Nullable ReadPoint last;
 

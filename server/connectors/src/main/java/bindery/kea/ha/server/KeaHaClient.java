@@ -72,11 +72,9 @@ public final class KeaHaClient implements KeaEndpoint, KeaServer {
       Executors.newCachedThreadPool(new DaemonThreads("kea-ask"));
 
   // Rebuilt when the TLS context changes.
-  @GuardedBy("this")
-  private @Nullable HttpClient client;
+  @GuardedBy("this") private @Nullable HttpClient client;
 
-  @GuardedBy("this")
-  private @Nullable SSLContext context;
+  @GuardedBy("this") private @Nullable SSLContext context;
 
   // True until a page shows otherwise.
   private volatile boolean arePagesAscending = true;
