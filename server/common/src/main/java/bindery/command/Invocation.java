@@ -34,7 +34,7 @@ public record Invocation(
   private static final int COLUMNS_DEFAULT = 80;
   private static final int STTY_TIMEOUT_SECONDS = 2;
 
-  /** Tells from the standard streams whether an operator is present. */
+  /** Detects from the standard streams whether an operator is present. */
   public enum Interaction {
     /** Standard input is not a terminal, as in a cron job or a service. */
     NONE,

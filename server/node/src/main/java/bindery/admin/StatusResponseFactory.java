@@ -144,7 +144,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
             .setSilent(view.isSilent(source))
             .setDisconnected(activity.isDisconnected(source));
     activity.sync(source).ifPresent(status::setSync);
-    // Cluster time advances only with log entries, so it stands still without a quorum.
+    // Cluster time advances only with log entries, so it stalls without a quorum.
     long nowMillis =
         Math.max(view.clusterTimeMillis(), System.currentTimeMillis() - clockOffsetMillis);
     activity.heardMillis(source, nowMillis).ifPresent(status::setHeardMillis);

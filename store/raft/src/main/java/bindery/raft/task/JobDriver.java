@@ -198,7 +198,7 @@ public final class JobDriver {
     }
   }
 
-  // A step's result does not tell a finished job from a held sweep, but only the latter is stored.
+  // A step's result is the same for a finished job and a held sweep, but only the latter is stored.
   private void logLastStep(long jobId) {
     Optional<Job> hold;
     try (StoreView view = store.view()) {

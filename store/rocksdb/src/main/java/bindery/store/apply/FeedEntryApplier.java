@@ -230,7 +230,7 @@ final class FeedEntryApplier {
         }
         result = applyItem(item, prefetcher, i, source, feeder, sequence);
         feeder.setLastSequence(sequence);
-        // A feeder also sends coverage while its server is stopped, so that is no sign of life.
+        // A feeder also sends coverage while its server is stopped, so that is not a heartbeat.
         if (!item.hasCoverage() || !rules.tracksCoverage()) {
           source.setLastItemMillis(time.unixMillis());
         }
