@@ -1,10 +1,7 @@
 package bindery.lookup;
 
-import bindery.base.BackgroundRunner;
 import bindery.base.Plural;
 import bindery.model.DhcpTime;
-import bindery.store.StoreView;
-import bindery.store.model.StoreDamagedException;
 import bindery.store.scan.BindingCensus;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
@@ -22,14 +19,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,21 +42,16 @@ public final class LeaseLookup implements AutoCloseable {
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
 
-  // Up to this size, a count takes so little time that no lookup needs to use an older one.
-  private static final long BINDINGS_RECOUNTED_MAX = 20_000;
-
   private static final int SCANS_MAX = 2;
   private static final int EXPORTS_MAX = 2;
-  private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);
 
   // While a snapshot is pinned, RocksDB cannot drop the rows that were overwritten since.
   private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration EXPORT_TIMEOUT = Duration.ofHours(1);
 
   private final LookupContext context;
-  private final CensusCache censusCache = new CensusCache(System::nanoTime);
-  private final BackgroundRunner background = new BackgroundRunner("lookup-count");
-  private @Nullable Future<?> backgroundCount; // guarded by this
+  private final BindingCounter counter;
+  private volatile boolean isClosed;
 
   // Separate, so that exports to slow clients do not block searches.
   private final Semaphore scans = new Semaphore(SCANS_MAX, true);
@@ -69,6 +59,9 @@ public final class LeaseLookup implements AutoCloseable {
 
   public LeaseLookup(LookupContext context) {
     this.context = context;
+    counter =
+        new BindingCounter(
+            context, scans, () -> newPacer(SEARCH_TIMEOUT, () -> false, progress -> {}));
   }
 
   /** Finds the leases that match any interpretation of the request's value, each once. */
@@ -134,7 +127,8 @@ public final class LeaseLookup implements AutoCloseable {
     }
     long lacking;
     try {
-      lacking = recentCount(mayScan, pacer).census().leasesWithoutRelayData();
+      CensusCache.Count count = mayScan ? counter.recent(pacer) : counter.quick(pacer);
+      lacking = count.census().leasesWithoutRelayData();
     } catch (LookupException e) {
       if (e.kind() == LookupException.Kind.CANCELLED) {
         throw e;
@@ -150,46 +144,6 @@ public final class LeaseLookup implements AutoCloseable {
           Plural.of(lacking, "live lease lacks", "live leases lack")
               + " relay data, which a search by line or relay needs, so the subscriber may be"
               + " online; search by address, DUID, MAC address or host name");
-    }
-  }
-
-  /**
-   * Returns a count for a warning, or throws {@link LookupException} if there is none.
-   *
-   * @param mayScan false for a search that reads only indexes. Its caller expects a quick reply, so
-   *     it waits neither for a permit nor for the count of a large store.
-   */
-  private CensusCache.Count recentCount(boolean mayScan, ScanPacer pacer) {
-    boolean isSmall;
-    try (StoreView view = context.views().get()) {
-      isSmall = view.bindingsEstimate() <= BINDINGS_RECOUNTED_MAX;
-    }
-    if (isSmall) {
-      return censusCache.refresh(() -> read(null, pacer, snapshot -> count(snapshot, pacer)));
-    }
-    if (mayScan) {
-      return censusCache.getWithoutWaiting(() -> count(pacer));
-    }
-    countInBackground();
-    return censusCache
-        .peek()
-        .orElseThrow(
-            () ->
-                new LookupException(
-                    LookupException.Kind.BUSY, "the count has not finished; search again soon"));
-  }
-
-  private synchronized void countInBackground() {
-    if (!background.isClosed() && (backgroundCount == null || backgroundCount.isDone())) {
-      backgroundCount = background.schedule("binding-count", Duration.ZERO, this::tryToCount);
-    }
-  }
-
-  private void tryToCount() {
-    try {
-      var unused = census();
-    } catch (LookupException | StoreDamagedException e) {
-      // Searches keep warning until a count succeeds, and the store reports its own damage.
     }
   }
 
@@ -218,9 +172,8 @@ public final class LeaseLookup implements AutoCloseable {
     boolean needsPermit = !search.needsScan() && search.address().isEmpty();
     return new HistoryReport(snapshot)
         .lastPeriods(
-            withPermit(
+            pacer.withPermit(
                 needsPermit ? scans : null,
-                pacer,
                 () -> search.timeline(snapshot.view(), 0, snapshot.now(), pacer)));
   }
 
@@ -265,9 +218,7 @@ public final class LeaseLookup implements AutoCloseable {
         results::get,
         () -> {
           CensusCache.Count count =
-              request.getAllowCached()
-                  ? censusCache.get(() -> count(pacer))
-                  : censusCache.refresh(() -> count(pacer));
+              request.getAllowCached() ? counter.cached(pacer) : counter.fresh(pacer);
           ListRelaysResponse response = RelayReport.build(count, context.lastQueries().get());
           results.set(response.getRelaysCount());
           out.accept(response);
@@ -279,31 +230,7 @@ public final class LeaseLookup implements AutoCloseable {
    * quorum. Blocks while it counts; see {@link CensusCache}.
    */
   public BindingCensus census() {
-    ScanPacer pacer = newPacer(SEARCH_TIMEOUT, () -> false, progress -> {});
-    return censusCache
-        .get(
-            () -> {
-              try (LookupSnapshot snapshot = LookupSnapshot.openLocal(context)) {
-                return count(snapshot, pacer);
-              }
-            })
-        .census();
-  }
-
-  private CensusCache.Count count(ScanPacer pacer) {
-    return read(scans, pacer, snapshot -> count(snapshot, pacer));
-  }
-
-  private static CensusCache.Count count(LookupSnapshot snapshot, ScanPacer pacer) {
-    StoreView view = snapshot.view();
-    pacer.expectRows(view.bindingsEstimate() * (view.hasCarriedRelayIds() ? 2 : 1));
-    long start = System.nanoTime();
-    BindingCensus census =
-        view.search(pacer::onRow).census(view.revision(), snapshot.now(), Long.MAX_VALUE);
-    return new CensusCache.Count(
-        census,
-        snapshot.summary().addAllWarnings(snapshot.warnings()).build(),
-        System.nanoTime() - start);
+    return counter.local().census();
   }
 
   /** Reports who held an address or prefix, or what a subscriber held, during a time range. */
@@ -393,9 +320,8 @@ public final class LeaseLookup implements AutoCloseable {
 
   private LeaseHistoryResponse readHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
-    return withPermit(
+    return pacer.withPermit(
         search.address().isPresent() ? null : scans,
-        pacer,
         () -> {
           try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
             HistoryReport report = new HistoryReport(snapshot);
@@ -414,9 +340,8 @@ public final class LeaseLookup implements AutoCloseable {
   @CanIgnoreReturnValue
   private <T> T read(
       @Nullable Semaphore permits, ScanPacer pacer, Function<LookupSnapshot, T> reader) {
-    return withPermit(
+    return pacer.withPermit(
         permits,
-        pacer,
         () -> {
           try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
             return reader.apply(snapshot);
@@ -424,24 +349,11 @@ public final class LeaseLookup implements AutoCloseable {
         });
   }
 
-  private static <T> T withPermit(@Nullable Semaphore permits, ScanPacer pacer, Supplier<T> task) {
-    if (permits != null) {
-      pacer.acquire(permits, QUEUE_TIMEOUT);
-    }
-    try {
-      return task.get();
-    } finally {
-      if (permits != null) {
-        permits.release();
-      }
-    }
-  }
-
   private ScanPacer newPacer(
       Duration timeout, BooleanSupplier isCancelled, Consumer<ScanProgress> onProgress) {
     Runnable checkCancelled =
         () -> {
-          if (background.isClosed() || Thread.currentThread().isInterrupted()) {
+          if (isClosed || Thread.currentThread().isInterrupted()) {
             throw LookupException.stopping();
           }
           if (isCancelled.getAsBoolean()) {
@@ -454,7 +366,8 @@ public final class LeaseLookup implements AutoCloseable {
 
   /** Aborts the running scans, so that they release their snapshots. Does not wait for them. */
   @Override
-  public synchronized void close() {
-    background.close();
+  public void close() {
+    isClosed = true;
+    counter.close();
   }
 }

@@ -7,6 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one lookup at low priority, reports its progress, and aborts it when it is cancelled or
@@ -21,6 +23,7 @@ final class ScanPacer {
   private static final int PAUSE_PER_SLICE = 3;
   private static final long PAUSE_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(50);
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+  private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);
 
   private final Clock clock;
   private final Duration timeout;
@@ -90,6 +93,19 @@ final class ScanPacer {
       }
     } catch (InterruptedException e) {
       throw LookupException.interrupted();
+    }
+  }
+
+  /** Runs the task while it holds one of the permits, or at once if {@code permits} is null. */
+  <T> T withPermit(@Nullable Semaphore permits, Supplier<T> task) {
+    if (permits == null) {
+      return task.get();
+    }
+    acquire(permits, QUEUE_TIMEOUT);
+    try {
+      return task.get();
+    } finally {
+      permits.release();
     }
   }
 

@@ -31,6 +31,7 @@ final class LookupFixture implements AutoCloseable {
       new LookupCaller("test", "viewer alice", "[2001:db8::9]:4000", () -> false);
 
   final QueryStoreFixture store;
+  final LookupContext context;
   final LeaseLookup lookup;
   final Map<String, CompletableFuture<List<RequestorQuery>>> lastQueries = new HashMap<>();
   volatile ReadBarrier barrier;
@@ -45,19 +46,18 @@ final class LookupFixture implements AutoCloseable {
   LookupFixture(QueryStoreFixture store, Duration confirmationWait) {
     this.store = store;
     barrier = store::barrier;
-    lookup =
-        new LeaseLookup(
-            new LookupContext(
-                "n1",
-                store::view,
-                () -> barrier.barrier(),
-                () -> false,
-                view ->
-                    SourceDiagnostics.lookupWarnings(
-                        view,
-                        new FeederActivity(NodeReport.newBuilder().addSources(feeders).build())),
-                confirmationWait,
-                () -> lastQueries));
+    context =
+        new LookupContext(
+            "n1",
+            store::view,
+            () -> barrier.barrier(),
+            () -> false,
+            view ->
+                SourceDiagnostics.lookupWarnings(
+                    view, new FeederActivity(NodeReport.newBuilder().addSources(feeders).build())),
+            confirmationWait,
+            () -> lastQueries);
+    lookup = new LeaseLookup(context);
   }
 
   static LookupFixture open(Path directory) {

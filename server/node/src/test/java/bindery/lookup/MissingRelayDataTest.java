@@ -4,6 +4,7 @@ import static bindery.lookup.LookupFixture.ascii;
 import static bindery.lookup.LookupFixture.grant;
 import static bindery.lookup.LookupFixture.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.log.v1.Exchange;
@@ -23,8 +24,10 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -151,6 +154,47 @@ final class MissingRelayDataTest {
         found::mergeFrom);
 
     assertThat(found.getSummary().getRelayDataWarnings(0)).startsWith("21000 live");
+  }
+
+  // Each search and each count passes one read barrier.
+  @Test
+  void searchesByRemoteId_inASmallStore_shareACount() {
+    feedClients(500);
+    AtomicInteger barriers = new AtomicInteger();
+    fixture.barrier =
+        () -> {
+          barriers.incrementAndGet();
+          return fixture.store.barrier();
+        };
+    int searches = 20;
+
+    for (int i = 0; i < searches; i++) {
+      assertThat(warnings(request().setRemoteId("32473:line-" + i)).get(0)).startsWith("500 live");
+    }
+
+    assertThat(barriers.get() - searches).isBetween(1, searches / 2);
+  }
+
+  @Test
+  void backgroundCount_thatFailed_isExplainedAndNotRepeatedAtOnce() {
+    feedClients(21_000);
+    AtomicInteger attempts = new AtomicInteger();
+    Supplier<ScanPacer> failing =
+        () -> {
+          attempts.incrementAndGet();
+          throw new LookupException(LookupException.Kind.TIMED_OUT, "too slow");
+        };
+    var pacer = new ScanPacer(ScanPacer.Clock.SYSTEM, TIMEOUT, () -> false, () -> {}, sent -> {});
+
+    try (var counter = new BindingCounter(fixture.context, new Semaphore(0), failing)) {
+      await()
+          .atMost(TIMEOUT)
+          .during(Duration.ofMillis(300))
+          .untilAsserted(
+              () -> assertThatThrownBy(() -> counter.quick(pacer)).hasMessage("too slow"));
+    }
+
+    assertThat(attempts).hasValue(1);
   }
 
   // A store of the second size is counted in the background.
