@@ -46,13 +46,19 @@ public final class HistoryCoverage {
   }
 
   /**
+   * Returns the first second that was recorded at level 6 or higher, or a future one if none was.
+   */
+  static long timelineStart(RowReader reader, long now) {
+    return MetaRowCodec.readRules(reader).provesHistory()
+        ? MetaRowCodec.readNumber(reader, MetaKey.TIMELINE_FROM)
+        : now + 1;
+  }
+
+  /**
    * Returns the times for which a {@link LeaseTimeline} is incomplete whatever the sources sent.
    */
   static List<Unknown> unknownTimes(RowReader reader, long now) {
-    long start =
-        !MetaRowCodec.readRules(reader).provesHistory()
-            ? now + 1
-            : MetaRowCodec.readNumber(reader, MetaKey.TIMELINE_FROM);
+    long start = timelineStart(reader, now);
     long keptFrom = keptFrom(reader, now);
     List<Unknown> unknown = new ArrayList<>();
     unknown.add(

@@ -60,6 +60,7 @@ public final class TimelineReader {
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
+  private final long timelineStart;
   private final LevelRules rules;
   private final List<Period> periods = new ArrayList<>();
   private final List<Unknown> doubts = new ArrayList<>();
@@ -75,6 +76,7 @@ public final class TimelineReader {
     now = time.second();
     rules = MetaRowCodec.readRules(reader);
     lastGapEnd = HistoryCoverage.lastGapEnd(reader);
+    timelineStart = HistoryCoverage.timelineStart(reader, now);
     coverage = new SourceCoverage(reader, sources, now);
   }
 
@@ -189,14 +191,14 @@ public final class TimelineReader {
             return found;
           }
           // Below level 6, each import of a file recorded its ended periods again, with a later
-          // end and no source. Newer periods that differ only in their end are distinct, because a
+          // end. Newer periods that differ only in their end are distinct, because a
           // client can release a lease and get it again within one second.
           if (overlaps(period, from, to)
               && starts.add(
                   List.of(
                       period.binding(),
                       period.since(),
-                      period.source().isEmpty() ? 0L : period.until(),
+                      period.until() < timelineStart ? 0L : period.until(),
                       period.cltt(),
                       period.relayData(),
                       period.end()))) {

@@ -63,6 +63,17 @@ final class TimelineReaderTest extends TimelineTestBase {
   }
 
   @Test
+  void endedLease_importedTwiceAtLevel5_isListedOnce() {
+    ApplyFixture.Feed kea = start(5);
+    for (long time : new long[] {30, 60}) {
+      send(kea, time, at(10, X).put(P, 100, 100).item());
+      send(kea, time, at(10, X).end(P, Lease.EndReason.REMOVED).item());
+    }
+
+    assertThat(periods(1, 70)).containsExactly("X 10..30 REMOVED");
+  }
+
+  @Test
   void prefixLengthThatIsNoLongerInUse_isStillFoundAfterARestart() {
     ApplyFixture.Feed kea = start();
     cluster.settings(Settings.newBuilder().setRetainHistorySeconds(30 * DAY));
