@@ -15,6 +15,7 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Creates the first data directory of a new cluster from a snapshot file, and verifies snapshots
@@ -140,12 +141,19 @@ public final class SnapshotRestore {
   }
 
   static void checkEmpty(Path dataDirectory) throws IOException {
-    if (!DurableFiles.isEmpty(dataDirectory)) {
+    if (Files.isDirectory(dataDirectory) && hasContent(dataDirectory)) {
       throw new IOException(
           "the directory "
               + dataDirectory
               + " is not empty (expected a new or empty directory; existing files are never"
               + " overwritten)");
+    }
+  }
+
+  // A new ext4 file system already contains lost+found.
+  private static boolean hasContent(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.anyMatch(entry -> !entry.endsWith("lost+found"));
     }
   }
 

@@ -188,6 +188,18 @@ class SnapshotFileTest {
   }
 
   @Test
+  void restore_newFileSystem_succeedsAndKeepsLostAndFound(@TempDir Path directory)
+      throws Exception {
+    Path data = directory.resolve("data");
+    Path lostAndFound = Files.createDirectories(data.resolve("lost+found"));
+
+    var unused = SnapshotRestore.restore(saveSingleNode(directory), data, Optional.empty(), "n1");
+
+    assertThat(SnapshotRestore.verifyDirectory(data).errors()).isEmpty();
+    assertThat(lostAndFound).isDirectory();
+  }
+
+  @Test
   void restore_nonEmptyDirectory_changesNothing(@TempDir Path directory) throws Exception {
     Path data = Files.createDirectory(directory.resolve("data"));
     Files.writeString(data.resolve("member"), "mine");
