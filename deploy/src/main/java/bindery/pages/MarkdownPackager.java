@@ -1,9 +1,9 @@
 package bindery.pages;
 
+import bindery.base.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -36,16 +36,14 @@ final class MarkdownPackager {
           .filter(page -> page.toString().endsWith(".md") && !page.startsWith(INTERNALS))
           .forEach(pages::add);
     }
+    DurableFiles.delete(outputDirectory); // or the package would keep pages that were renamed
     for (Path page : pages) {
       Path output = outputDirectory.resolve(page);
       Files.createDirectories(output.getParent());
       Files.writeString(output, rewrite(Files.readString(sourceRoot.resolve(page))));
     }
     for (String file : COPIED) {
-      Files.copy(
-          sourceRoot.resolve(file),
-          outputDirectory.resolve(file),
-          StandardCopyOption.REPLACE_EXISTING);
+      Files.copy(sourceRoot.resolve(file), outputDirectory.resolve(file));
     }
   }
 
