@@ -75,6 +75,7 @@ final class PilotRun {
       } else if (commands.contains("systemctl start bindery")) {
         grantPrefix(2);
       } else if (commands.contains("grep " + ROUTER)) {
+        checkReinstallation();
         queryAsRouter();
         assertThat(kea.runChecked("bindery relay list")).contains("stored for 1 of 2 bindings");
         assertThat(kea.runChecked("bindery status")).containsPattern("warnings +0");
@@ -90,6 +91,17 @@ final class PilotRun {
     kea.runChecked(
         "test -s query.pcap && test ! -e /var/lib/bindery && systemctl is-active kea-dhcp6-server");
     assertThat(kea.run("pgrep java").output()).isEmpty();
+  }
+
+  // dpkg runs the same scripts as for an upgrade. The pilot's services are not enabled.
+  private void checkReinstallation() {
+    kea.runChecked("dpkg -i ./bindery_*.deb");
+    assertThat(kea.run("systemctl is-active bindery bindery-kea-csv@kea1").output().lines())
+        .containsExactly("active", "active");
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () -> assertThat(kea.run("bindery status").output()).containsPattern("warnings +0"));
   }
 
   // After the release, only the pilot's history can name the holder.

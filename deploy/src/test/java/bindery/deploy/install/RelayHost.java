@@ -54,6 +54,9 @@ final class RelayHost {
     await().atMost(TIMEOUT).until(() -> routes().contains(prefix));
     machine.runChecked("dpkg -i " + deb);
     assertThat(property("ActiveState")).as("with the package once more").isEqualTo("active");
+    machine.runChecked("systemctl disable " + SERVICE + " && dpkg -i " + deb);
+    assertThat(property("ActiveState")).as("although it is not enabled").isEqualTo("active");
+    machine.runChecked("systemctl enable " + SERVICE);
 
     machine.runChecked("systemctl stop " + SERVICE);
     assertThat(property("Result")).isEqualTo("success");
