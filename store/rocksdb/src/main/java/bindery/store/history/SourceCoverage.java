@@ -106,7 +106,20 @@ final class SourceCoverage {
             feeder -> stored.cltt() <= DhcpTime.ofUnixMillis(feeder.getClock().getSteppedMillis()));
   }
 
+  /** Returns true if the source has a gap at that time. A pending confirmation is no gap. */
+  boolean hasGapAt(String source, long time) {
+    return gapsOf(Set.of(source)).stream()
+        .anyMatch(
+            gap -> gap.reason() != Reason.NOT_CONFIRMED && gap.within(time, time).isPresent());
+  }
+
   private List<Unknown> unknownTimes(Set<String> serving, ConfirmedHolders holders) {
+    return gapsOf(serving).stream()
+        .flatMap(gap -> holders.relevantParts(gap).stream())
+        .collect(Collectors.toCollection(ArrayList::new));
+  }
+
+  private List<Unknown> gapsOf(Set<String> serving) {
     List<Unknown> unknown = new ArrayList<>();
     for (SourceGap gap : gaps) {
       if (gap.getSource().isEmpty() || serving.contains(gap.getSource())) {
@@ -126,9 +139,7 @@ final class SourceCoverage {
       withoutSource = intersect(withoutSource, absences(name));
     }
     unknown.addAll(withoutSource);
-    return unknown.stream()
-        .flatMap(gap -> holders.relevantParts(gap).stream())
-        .collect(Collectors.toCollection(ArrayList::new));
+    return unknown;
   }
 
   private static List<Unknown> within(List<Unknown> times, long from, long to) {

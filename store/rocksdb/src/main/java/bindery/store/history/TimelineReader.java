@@ -28,7 +28,6 @@ import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -60,7 +59,6 @@ public final class TimelineReader {
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
-  private final long timelineStart;
   private final LevelRules rules;
   private final List<Period> periods = new ArrayList<>();
   private final List<Unknown> doubts = new ArrayList<>();
@@ -76,7 +74,6 @@ public final class TimelineReader {
     now = time.second();
     rules = MetaRowCodec.readRules(reader);
     lastGapEnd = HistoryCoverage.lastGapEnd(reader);
-    timelineStart = HistoryCoverage.timelineStart(reader, now);
     coverage = new SourceCoverage(reader, sources, now);
   }
 
@@ -180,7 +177,7 @@ public final class TimelineReader {
    */
   private List<Period> readPeriods(LeaseKey lease, long from, long to) {
     List<Period> found = new ArrayList<>();
-    Set<List<Object>> starts = new HashSet<>();
+    ReplayFilter replays = new ReplayFilter(this::hasObservedEnd);
     // Up to the last gap, cluster time may have been wrong, so records may be out of order.
     boolean isInOrder = lastGapEnd < from;
     try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
@@ -190,18 +187,7 @@ public final class TimelineReader {
           if (isInOrder && Math.min(period.since(), period.cltt()) > to) {
             return found;
           }
-          // Below level 6, each import of a file recorded its ended periods again, with a later
-          // end. Newer periods that differ only in their end are distinct, because a
-          // client can release a lease and get it again within one second.
-          if (overlaps(period, from, to)
-              && starts.add(
-                  List.of(
-                      period.binding(),
-                      period.since(),
-                      period.until() < timelineStart ? 0L : period.until(),
-                      period.cltt(),
-                      period.relayData(),
-                      period.end()))) {
+          if (overlaps(period, from, to) && replays.accepts(period)) {
             found.add(period);
             periodBytes += row.length;
           }
@@ -210,6 +196,13 @@ public final class TimelineReader {
     }
     current(lease).filter(period -> overlaps(period, from, to)).ifPresent(found::add);
     return found;
+  }
+
+  // Below level 6, every recorded end looks exact.
+  private boolean hasObservedEnd(Period period) {
+    return period.certainUntil() == period.until()
+        && period.until() >= HistoryCoverage.timelineStart(reader, now)
+        && !coverage.hasGapAt(period.source(), period.until());
   }
 
   static boolean overlaps(Period period, long from, long to) {

@@ -49,30 +49,6 @@ final class TimelineReaderTest extends TimelineTestBase {
     assertThat(timeline("3fff:0:100:100::/128", 1, 90).periods()).isEmpty();
   }
 
-  // Kea's release keeps the CLT of the grant, so the two periods differ only in their end.
-  @Test
-  void leaseGrantedTwiceInOneSecond_andReleasedWithoutARenewal_keepsBothPeriods() {
-    ApplyFixture.Feed kea = start();
-    send(kea, 10, at(10, X).put(P, 100, 100).item());
-    send(kea, 10, endedAt(10, at(10, X).end(P)));
-    send(kea, 10, at(10, X).put(P, 100, 100).item());
-    send(kea, 60, endedAt(60, at(10, X).end(P)));
-    confirm(kea, 0, 71);
-
-    assertThat(periods(1, 70)).containsExactly("X 10..10 RELEASED", "X 10..60 RELEASED");
-  }
-
-  @Test
-  void endedLease_importedTwiceAtLevel5_isListedOnce() {
-    ApplyFixture.Feed kea = start(5);
-    for (long time : new long[] {30, 60}) {
-      send(kea, time, at(10, X).put(P, 100, 100).item());
-      send(kea, time, at(10, X).end(P, Lease.EndReason.REMOVED).item());
-    }
-
-    assertThat(periods(1, 70)).containsExactly("X 10..30 REMOVED");
-  }
-
   @Test
   void prefixLengthThatIsNoLongerInUse_isStillFoundAfterARestart() {
     ApplyFixture.Feed kea = start();

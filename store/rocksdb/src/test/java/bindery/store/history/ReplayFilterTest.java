@@ -1,0 +1,94 @@
+package bindery.store.history;
+
+import static bindery.store.apply.ApplyFixture.END_SYNC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.BeginSync;
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease;
+import bindery.log.v1.Settings;
+import bindery.model.Duid;
+import bindery.store.apply.ApplyFixture;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that history lists a second grant with the same CLT, but not a replay of the first. */
+final class ReplayFilterTest extends TimelineTestBase {
+  ReplayFilterTest(@TempDir Path directory) {
+    super(directory);
+  }
+
+  /** Sends a grant with the CLT 10, and then its release, at the given times. */
+  private void grantAndRelease(ApplyFixture.Feed feed, Duid client, long granted, long released) {
+    send(feed, granted, at(10, client).fromKea().put(P, 4_000, 4_000).item());
+    send(feed, released, endedAt(released, at(10, client).fromKea().end(P)));
+  }
+
+  // Kea's release keeps the CLT of the grant, so the two periods differ only in their end.
+  @Test
+  void leaseGrantedTwiceInOneSecond_andReleasedWithoutARenewal_keepsBothPeriods() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 10, endedAt(10, at(10, X).end(P)));
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 60, endedAt(60, at(10, X).end(P)));
+    confirm(kea, 0, 71);
+
+    assertThat(periods(1, 70)).containsExactly("X 10..10 RELEASED", "X 10..60 RELEASED");
+  }
+
+  @Test
+  void endedLease_importedTwiceAtLevel5_isListedOnce() {
+    ApplyFixture.Feed kea = start(5);
+    for (long time : new long[] {30, 60}) {
+      send(kea, time, at(10, X).put(P, 100, 100).item());
+      send(kea, time, at(10, X).end(P, Lease.EndReason.REMOVED).item());
+    }
+
+    assertThat(periods(1, 70)).containsExactly("X 10..30 REMOVED");
+  }
+
+  // After a confirmation in the second of the resync, the replayed end looks exact.
+  @ParameterizedTest
+  @CsvSource({"10, 496", "12, 496", "60, 496", "10, 500", "60, 500"})
+  void endedLease_replayedByAResync_isListedOnce(long released, long confirmed) {
+    ApplyFixture.Feed kea = start();
+    cluster.settings(Settings.newBuilder().setRetainEndedSeconds(60).setRetainHistorySeconds(DAY));
+    grantAndRelease(kea, X, 10, released);
+    confirm(kea, 0, confirmed);
+    purgeAt(500);
+
+    send(
+        kea,
+        500,
+        Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build());
+    send(kea, 500, at(10, X).fromKea().put(P, 4_000, 4_000).item());
+    send(kea, 500, at(10, X).fromKea().end(P).item());
+    send(kea, 500, END_SYNC);
+    var unused = cluster.stepAll();
+    confirm(kea, 500, 600);
+
+    assertThat(periods(1, 599)).containsExactly("X 10.." + released + " RELEASED");
+  }
+
+  @Test
+  void twoHoldersInOneSecond_repeatedByALaggingFeeder_areListedOnce() {
+    ApplyFixture.Feed kea = start();
+    ApplyFixture.Feed lagging = cluster.feed("kea", "two");
+    resync(lagging, 0);
+    confirm(lagging, 0, 0);
+    grantAndRelease(kea, X, 10, 10);
+    grantAndRelease(kea, Y, 10, 60);
+
+    grantAndRelease(lagging, X, 110, 110);
+    grantAndRelease(lagging, Y, 110, 160);
+    confirm(kea, 0, 200);
+    confirm(lagging, 0, 200);
+
+    assertThat(periods(1, 199)).containsExactly("X 10..10 RELEASED", "Y 10..60 RELEASED");
+    assertThat(unknown(1, 199)).isEmpty();
+  }
+}
