@@ -3,13 +3,17 @@ package bindery.deploy.testbed.cluster;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds and damages the newest RocksDB table of a node's index by client. */
 public final class ClientIndexTable {
+  private static final Pattern COMPACTED = Pattern.compile("\\[client] compacted to.* OK,");
+
   private ClientIndexTable() {}
 
   /**
@@ -17,8 +21,17 @@ public final class ClientIndexTable {
    * stop the node.
    */
   public static boolean isCompacted(Path dataDirectory) throws IOException {
-    return Files.readString(dataDirectory.resolve("store/rows-0000000001/LOG"))
-        .contains("[client] compacted to");
+    // A restore may have compacted the table already. RocksDB then renames that log to
+    // LOG.old.TIME.
+    try (DirectoryStream<Path> logs =
+        Files.newDirectoryStream(dataDirectory.resolve("store/rows-0000000001"), "LOG*")) {
+      for (Path log : logs) {
+        if (COMPACTED.matcher(Files.readString(log)).find()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   public static Path find(Path dataDirectory) throws IOException {
