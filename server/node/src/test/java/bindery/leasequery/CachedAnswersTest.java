@@ -41,8 +41,9 @@ final class CachedAnswersTest {
     for (int i = 1; i <= CLIENTS; i++) {
       feed(i, i);
     }
-    // The rows are now only in the files.
-    store.flush().restart(directory);
+    // The rows are now only in the files. Unless these are compacted, RocksDB rewrites them in the
+    // background, and a row that was cached must be read again.
+    store.flush().restartCompacted(directory);
     fixture = new LeasequeryFixture(store);
     fixture.udp = RawUdpRequestor.options(false, 256, 64, 500);
 

@@ -32,6 +32,7 @@ import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.tool.StoreCompaction;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.HexFormat;
@@ -135,6 +136,13 @@ public final class QueryStoreFixture implements AutoCloseable {
   /** Closes the store and opens it again; the feeder's session continues. */
   public void restart(Path directory) {
     store.close();
+    store = withoutIdentity(directory).store;
+  }
+
+  /** Like {@link #restart}, but compacts the store while it is closed. */
+  public void restartCompacted(Path directory) {
+    store.close();
+    var unused = StoreCompaction.run(directory, StoreOptions.DEFAULT);
     store = withoutIdentity(directory).store;
   }
 
