@@ -10,10 +10,13 @@ import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.feeder.KeaLeaseFileWriter;
 import bindery.deploy.testbed.process.RestartableProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,10 +59,20 @@ final class RollbackLong {
 
   // Both other nodes still run this build, so one of them creates the checkpoint.
   private static void rollBackWithoutStore(Node node, PackagedProgram released) throws Exception {
+    // With its whole log, the node would rebuild the store by itself.
+    node.process().awaitCondition("a purged log", () -> !hasFirstSegment(node));
     assertThat(node.stop()).isZero();
     DurableFiles.delete(node.dataDirectory().resolve("store"));
     node.setProgram(released).start().awaitReady();
     node.process().awaitLog("event=checkpoint-fetched");
+  }
+
+  private static boolean hasFirstSegment(Node node) throws IOException {
+    try (Stream<Path> files = Files.walk(node.dataDirectory().resolve("raft"))) {
+      return files.anyMatch(file -> file.toString().matches(".*/log_(0-\\d+|inprogress_0)"));
+    } catch (UncheckedIOException e) {
+      return true; // the node has renamed or deleted a segment meanwhile, so look again
+    }
   }
 
   // A killed node has not flushed its store, so the release replays this build's log.
