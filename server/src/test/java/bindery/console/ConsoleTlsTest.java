@@ -61,8 +61,8 @@ final class ConsoleTlsTest {
 
   private static String describe(AccessDecision decision) {
     return decision.isAllowed()
-        ? "allowed: " + decision.principal().orElseThrow()
-        : "denied: " + decision.denial().orElseThrow();
+        ? "allowed: " + decision.sender()
+        : "denied: " + decision.denial().orElseThrow() + " who=" + decision.sender();
   }
 
   private SocketFactory tlsClient(KeyManager... keys) throws Exception {
@@ -101,12 +101,16 @@ final class ConsoleTlsTest {
     assertThat(get(tlsClient(certificates.client("bob", Role.OPERATOR))))
         .endsWith("allowed: operator bob");
     assertThat(get(tlsClient(certificates.client("kea", Role.FEEDER, "kea1"))))
-        .contains("denied: The certificate of feeder kea of kea1 may not read leases");
+        .contains("denied: The certificate of feeder kea of kea1 may not read leases")
+        .endsWith("who=feeder kea of kea1");
     assertThat(get(tlsClient(certificates.client("nightly", Role.BACKUP))))
         .contains("denied: ", "may not read leases");
     assertThat(get(tlsClient(certificates.node("n9", "127.0.0.1"))))
-        .contains("denied: ", "is not a member");
-    assertThat(get(tlsClient(certificates.unnamed("carol")))).contains("denied: ", "no role");
+        .contains("denied: ", "is not a member")
+        .endsWith("who=node n9");
+    assertThat(get(tlsClient(certificates.unnamed("carol"))))
+        .contains("denied: ", "no role")
+        .containsPattern("who=the certificate of .*CN=carol.*serial number");
   }
 
   @Test
@@ -120,14 +124,17 @@ final class ConsoleTlsTest {
   void request_httpsWithoutACertificate_isAnsweredButDenied() throws Exception {
     assertThat(get(tlsClient()))
         .startsWith("HTTP/1.1 200")
-        .contains("denied: ", "presented no certificate", "Import a viewer or operator");
+        .contains("denied: ", "presented no certificate", "Import a viewer or operator")
+        .endsWith("who=");
   }
 
   @Test
   void request_fromAnotherSiteWithACertificate_isDenied() throws Exception {
     SocketFactory alice = tlsClient(certificates.client("alice", Role.VIEWER));
 
-    assertThat(get(connect(alice), "Sec-Fetch-Site: cross-site\r\n")).contains("denied: ");
+    assertThat(get(connect(alice), "Sec-Fetch-Site: cross-site\r\n"))
+        .contains("denied: ")
+        .endsWith("who=viewer alice");
   }
 
   @Test
@@ -149,7 +156,7 @@ final class ConsoleTlsTest {
     certificates.revoke("alice");
     nodeTls.reloadIfChanged();
 
-    assertThat(get(resumed, "")).contains("denied: ", "revoked");
+    assertThat(get(resumed, "")).contains("denied: ", "revoked").endsWith("who=viewer alice");
   }
 
   @Test

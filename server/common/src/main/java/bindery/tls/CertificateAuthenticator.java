@@ -3,6 +3,7 @@ package bindery.tls;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -48,6 +49,28 @@ public record CertificateAuthenticator(
               .formatted(principal, cluster));
     }
     return principal;
+  }
+
+  /**
+   * Names the peer for a log, even if {@link #authenticate} refuses it. A certificate without a
+   * role is named by its subject and serial number. Returns empty if the peer presented none.
+   */
+  public Optional<String> describePeer(SSLSession session) {
+    try {
+      return chain(session)[0] instanceof X509Certificate leaf
+          ? Optional.of(describe(leaf))
+          : Optional.empty();
+    } catch (CertificateException e) {
+      return Optional.empty();
+    }
+  }
+
+  private String describe(X509Certificate certificate) {
+    try {
+      return CertificatePrincipal.of(certificate, cluster).toString();
+    } catch (NoPrincipalException e) {
+      return CertificatePrincipal.describe(certificate);
+    }
   }
 
   private static Certificate[] chain(@Nullable SSLSession session) throws CertificateException {

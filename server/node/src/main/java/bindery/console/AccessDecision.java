@@ -1,28 +1,30 @@
 package bindery.console;
 
 import bindery.model.VisibleText;
-import bindery.tls.CertificatePrincipal;
 import java.util.Optional;
 
 /**
  * States whether the sender of one HTTP request may see lease data.
  *
- * @param principal the sender's identity; empty without TLS, or if access is denied
+ * @param sender the name for the audit log, also if access is denied; empty without a certificate
  * @param denial why access is denied and what to do; empty if it is allowed
  * @param needsHttps true if it is denied because the request did not use HTTPS
  */
-public record AccessDecision(
-    Optional<CertificatePrincipal> principal, Optional<String> denial, boolean needsHttps) {
-  static AccessDecision allow(Optional<CertificatePrincipal> principal) {
-    return new AccessDecision(principal, Optional.empty(), false);
+public record AccessDecision(String sender, Optional<String> denial, boolean needsHttps) {
+  static AccessDecision allow() {
+    return new AccessDecision("", Optional.empty(), false);
   }
 
   static AccessDecision deny(String reason) {
-    return new AccessDecision(Optional.empty(), Optional.of(reason), false);
+    return new AccessDecision("", Optional.of(reason), false);
   }
 
   static AccessDecision denyPlainHttp(String reason) {
-    return new AccessDecision(Optional.empty(), Optional.of(reason), true);
+    return new AccessDecision("", Optional.of(reason), true);
+  }
+
+  AccessDecision withSender(String name) {
+    return new AccessDecision(name, denial, needsHttps);
   }
 
   public boolean isAllowed() {

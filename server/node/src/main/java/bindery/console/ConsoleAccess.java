@@ -31,9 +31,9 @@ import javax.net.ssl.SSLException;
  * Decides whether the sender of an HTTP request may see lease data. Thread-safe.
  *
  * <p>With TLS, the sender needs HTTPS and a viewer, operator or node certificate, which is verified
- * again for each request. Without TLS, the request must come directly from this host. In both
- * cases, a request that another site's page sent is denied, because the browser would lend it the
- * user's certificate or address.
+ * again for each request. Without TLS, the request must come from this host and show no sign of a
+ * proxy. In both cases, a request that another site's page sent is denied, because the browser
+ * would lend it the user's certificate or address.
  */
 public final class ConsoleAccess {
   private static final Set<Role> READERS = Set.of(Role.VIEWER, Role.OPERATOR, Role.NODE);
@@ -84,6 +84,12 @@ public final class ConsoleAccess {
   }
 
   public AccessDecision check(PageRequest request) {
+    Optional<String> sender =
+        authenticator.flatMap(certificates -> request.tls().flatMap(certificates::describePeer));
+    return decide(request).withSender(sender.orElse(""));
+  }
+
+  private AccessDecision decide(PageRequest request) {
     if (isCrossSite(request)) {
       return AccessDecision.deny(
           "The request came from a page of another site. Open the console directly.");
@@ -116,7 +122,7 @@ public final class ConsoleAccess {
           "Authentication failed: " + e.getMessage() + "." + CERTIFICATE_REMEDY);
     }
     return READERS.contains(principal.role())
-        ? AccessDecision.allow(Optional.of(principal))
+        ? AccessDecision.allow()
         : AccessDecision.deny(
             "The certificate of " + principal + " may not read leases." + CERTIFICATE_REMEDY);
   }
@@ -127,7 +133,9 @@ public final class ConsoleAccess {
           "This cluster does not use TLS, so lease data is served only to the node's own host."
               + LOCAL_REMEDY);
     }
-    // By default, nginx adds no header but uses HTTP/1.0, which no browser does.
+    // This finds only proxies that add a header or, like older versions of nginx, use HTTP/1.0.
+    // Others, such as nginx 1.31 by default, send the same bytes as a local client. Only their own
+    // configuration can keep visitors out; see docs/reference/status.md.
     if (request.version().equals(HttpVersion.HTTP_1_0)
         || request.headers().names().stream().anyMatch(PROXY_HEADER.asMatchPredicate())) {
       return AccessDecision.deny(
@@ -138,6 +146,6 @@ public final class ConsoleAccess {
       return AccessDecision.deny(
           "The host in the URL is not localhost or a loopback address." + LOCAL_REMEDY);
     }
-    return AccessDecision.allow(Optional.empty());
+    return AccessDecision.allow();
   }
 }

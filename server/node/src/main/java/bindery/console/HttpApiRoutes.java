@@ -9,7 +9,6 @@ import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
 import bindery.model.VisibleText;
-import bindery.tls.CertificatePrincipal;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeasesResponse;
@@ -78,10 +77,7 @@ final class HttpApiRoutes {
   private static LookupCaller caller(
       PageRequest request, AccessDecision decision, BooleanSupplier isCancelled) {
     return new LookupCaller(
-        "http-api",
-        decision.principal().map(CertificatePrincipal::toString).orElse(""),
-        NetUtil.toSocketAddressString(request.peer()),
-        isCancelled);
+        "http-api", decision.sender(), NetUtil.toSocketAddressString(request.peer()), isCancelled);
   }
 
   private LeasesResponse find(FindLeasesRequest request, LookupCaller caller) {

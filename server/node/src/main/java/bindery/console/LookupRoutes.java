@@ -9,7 +9,6 @@ import bindery.lookup.LeaseWorkbook;
 import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
-import bindery.tls.CertificatePrincipal;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeasesResponse;
@@ -47,7 +46,7 @@ public final class LookupRoutes {
 
   public Page page(PageRequest request, ConsoleAccess access) {
     AccessDecision decision = access.check(request);
-    String principal = decision.principal().map(CertificatePrincipal::toString).orElse("");
+    String principal = decision.sender();
     String peer = NetUtil.toSocketAddressString(request.peer());
     if (!decision.isAllowed()) {
       LookupAudit.refused(
