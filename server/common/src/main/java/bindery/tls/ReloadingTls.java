@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -39,18 +40,27 @@ public final class ReloadingTls {
 
   private final TlsFiles files;
   private final CertificateNameVerifier localVerifier;
+  private final List<CertificateUsage> usages;
   private final ReloadingKeySelector keyManager;
   private final ReloadingCrls revocations;
   private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
   private final ReloadingValue<TlsMaterial> material;
   private volatile long lastCheckNanos = System.nanoTime();
 
-  @GuardedBy("this") private boolean isInvalidLogged;
+  @GuardedBy("this")
+  private boolean isInvalidLogged;
+
+  @GuardedBy("this")
+  private Optional<String> loggedUsageWarning = Optional.empty();
 
   private ReloadingTls(
-      TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
+      TlsFiles files,
+      CertificateNameVerifier localVerifier,
+      ValidityPolicy validity,
+      List<CertificateUsage> usages)
       throws IOException {
     this.files = files;
+    this.usages = usages;
     this.localVerifier = localVerifier;
     material =
         new ReloadingValue<>(
@@ -61,7 +71,7 @@ public final class ReloadingTls {
   }
 
   /**
-   * Reads the files.
+   * Reads a client's files.
    *
    * @throws IOException for the first of the {@link TlsFiles#problems}
    */
@@ -70,14 +80,21 @@ public final class ReloadingTls {
   }
 
   /**
-   * Reads the files.
+   * Reads a client's files.
    *
    * @param localVerifier verifies the local certificate, now and at each reload
    */
   public static ReloadingTls open(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier, validity);
+    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.CLIENT));
+  }
+
+  /** Reads the files of a node, which is both a server and a client of the other members. */
+  public static ReloadingTls openForNode(
+      TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
+      throws IOException {
+    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.values()));
   }
 
   private static TlsMaterial read(
@@ -194,8 +211,16 @@ public final class ReloadingTls {
     logValidityChange();
   }
 
-  /** Logs once that the certificate is outside its validity period, and once that this is over. */
+  /**
+   * Logs once that the certificate is outside its validity period, and once that this is over. Also
+   * logs each new {@link #usageWarning}.
+   */
   public synchronized void logValidityChange() {
+    Optional<String> usageWarning = usageWarning();
+    if (usageWarning.isPresent() && !usageWarning.equals(loggedUsageWarning)) {
+      LOG.warn("event=tls_usage_missing {}", usageWarning.get());
+    }
+    loggedUsageWarning = usageWarning;
     try {
       TrustDiagnoser.checkValidity(material.get().keyPair().chain());
       if (isInvalidLogged) {
@@ -219,8 +244,42 @@ public final class ReloadingTls {
   private TlsMaterial reload() throws IOException {
     // A refused file is read again at each check, so it is loaded as soon as it becomes valid.
     TlsMaterial loaded = read(files, localVerifier, ValidityPolicy.REJECT);
+    // Open connections would hide a lost usage until the next restart. But keeping the previous
+    // certificate helps only with a usage for which it is still valid.
+    for (CertificateUsage usage : usages) {
+      Optional<String> problem = findUsageProblem(loaded, usage);
+      if (problem.isPresent() && usage.findRejection(material.get()).isEmpty()) {
+        throw new IOException(problem.get());
+      }
+    }
     keyManager.use(loaded);
     return loaded;
+  }
+
+  /** Returns a warning if the certificate in use lacks a usage that this program needs. */
+  public Optional<String> usageWarning() {
+    TlsMaterial current = material.get();
+    Instant now = Instant.now();
+    if (now.isBefore(current.notBefore()) || now.isAfter(current.expiry())) {
+      return Optional.empty(); // the dates have their own warnings
+    }
+    return usages.stream().flatMap(usage -> findUsageProblem(current, usage).stream()).findFirst();
+  }
+
+  private Optional<String> findUsageProblem(TlsMaterial candidate, CertificateUsage usage) {
+    return usage.findRejection(candidate).map(reason -> describeUsageProblem(usage, reason));
+  }
+
+  private String describeUsageProblem(CertificateUsage usage, String reason) {
+    return String.format(
+        "%s is not valid for %s, so peers reject it: %s (expected a certificate for %s: have your"
+            + " CA issue one, as in docs/reference/secure.md#use-your-own-ca)",
+        files.certificate(),
+        usage.extendedKeyUsage(),
+        reason,
+        usages.stream()
+            .map(CertificateUsage::extendedKeyUsage)
+            .collect(Collectors.joining(" and ")));
   }
 
   private void logError(String error) {
@@ -231,7 +290,10 @@ public final class ReloadingTls {
         error);
   }
 
-  /** Returns the current warnings: unusable files, revocation, an overdue CRL or validity dates. */
+  /**
+   * Returns the current warnings: unusable files, revocation, an overdue CRL, a missing usage or
+   * validity dates.
+   */
   public List<String> warnings() {
     TlsMaterial current = material.get();
     List<String> warnings = revocations.warnings(current.certificate());
@@ -240,6 +302,7 @@ public final class ReloadingTls {
           "%s is not valid before %s: new connections fail (check this host's clock)"
               .formatted(files.certificate(), current.notBefore()));
     }
+    usageWarning().ifPresent(warnings::add);
     Optional<String> reloadFailure = material.error();
     if (reloadFailure.isPresent()) {
       warnings.add(

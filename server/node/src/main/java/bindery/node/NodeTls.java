@@ -77,7 +77,7 @@ final class NodeTls implements AutoCloseable {
         new NodeTls(
             cluster,
             node,
-            ReloadingTls.open(
+            ReloadingTls.openForNode(
                 files, TlsConfig.requireNodeName(cluster, node), ValidityPolicy.WARN));
     tls.live.logValidityChange();
     tls.runner.repeat("tls-reload", POLL_INTERVAL, POLL_INTERVAL, tls.live::reloadIfChanged);

@@ -19,6 +19,7 @@ import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.SampleConfig;
 import bindery.node.config.Setting;
+import bindery.node.config.TlsConfig;
 import bindery.raft.storage.StoreLocation;
 import bindery.tls.ValidityPolicy;
 import java.nio.file.Files;
@@ -130,6 +131,7 @@ public final class NodeCommand extends BaseCommand {
             DirectMemoryCheck.maxDirectMemory(), ComponentOptions.limits(loaded));
     if (check) {
       loaded.warnings().forEach(w -> printMessage("Warning: " + w));
+      loaded.tls().flatMap(TlsConfig::usageWarning).ifPresent(w -> printMessage("Warning: " + w));
       LoopbackWarnings.of(loaded).forEach(w -> printMessage("Warning: " + w));
       LoopbackWarnings.ofRaftPort(loaded.identity()).ifPresent(w -> printMessage("Warning: " + w));
       StoreLocation.findProblem(loaded.identity().dataDirectory())

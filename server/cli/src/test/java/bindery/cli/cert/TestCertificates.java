@@ -1,16 +1,28 @@
 package bindery.cli.cert;
 
 import bindery.tls.CertificatePrincipal;
+import bindery.tls.KeyPairFiles;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.bouncycastle.asn1.ASN1Encodable;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.ContentSigner;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.jspecify.annotations.Nullable;
 
 /** Creates a test CA in a directory and issues valid and invalid certificates from it. */
 public final class TestCertificates {
@@ -102,6 +114,24 @@ public final class TestCertificates {
   /** Issues a certificate without a cluster identity. */
   public TlsFiles unnamed(String name) throws IOException {
     return write(name, new CertificateNames(name, List.of("127.0.0.1"), List.of()), Duration.ZERO);
+  }
+
+  /** Signs a name's certificate again with another value of an extension; null removes it. */
+  public void replaceExtension(
+      String name, ASN1ObjectIdentifier type, @Nullable ASN1Encodable value)
+      throws IOException, CertificateException, OperatorCreationException {
+    KeyPairFiles.Loaded issued =
+        new KeyPairFiles(directory.certificateFile(name), directory.keyFile(name)).read();
+    X509v3CertificateBuilder builder =
+        new JcaX509v3CertificateBuilder(issued.chain().get(0)).removeExtension(type);
+    if (value != null) {
+      builder.addExtension(type, false, value);
+    }
+    ContentSigner signer =
+        new JcaContentSignerBuilder("SHA256withECDSA").build(authority.credentials().key());
+    X509Certificate signed =
+        new JcaX509CertificateConverter().getCertificate(builder.build(signer));
+    directory.write(name, new CertificateAndKey(signed, issued.key()));
   }
 
   private TlsFiles write(

@@ -64,12 +64,22 @@ public final class TlsConfig {
     List<String> problems = files.problems(name -> SECTION + name, validity);
     if (problems.isEmpty()) {
       try {
-        var unused = ReloadingTls.open(files, requireNodeName(cluster, node), validity);
+        var unused = ReloadingTls.openForNode(files, requireNodeName(cluster, node), validity);
       } catch (IOException e) {
         problems.add(SECTION + TlsFiles.CERT + ": " + e.getMessage());
       }
     }
     return problems;
+  }
+
+  /** Returns a warning if the node would start with a certificate that lacks a key usage. */
+  public static Optional<String> usageWarning(TlsFiles files) {
+    try {
+      return ReloadingTls.openForNode(files, CertificateNameVerifier.ANY, ValidityPolicy.WARN)
+          .usageWarning();
+    } catch (IOException e) {
+      return Optional.of(String.valueOf(e.getMessage())); // a file changed after its validation
+    }
   }
 
   /** Returns a check that a certificate names the given node. */
