@@ -167,19 +167,25 @@ need_kea_databases() {
 # need_dhcpd: unpacks Debian's ISC dhcpd, dhcrelay and dhclient for the tests. They are not installed, because the packages
 # would start services.
 need_dhcpd() {
-  need_unpacked dhcpd isc-dhcp-server
-  need_unpacked dhcrelay isc-dhcp-relay
-  need_unpacked dhclient isc-dhcp-client
+  local root=${DHCPD_ROOT:-/var/cache/bindery/dhcpd}
+  need_unpacked dhcpd isc-dhcp-server "$root"
+  need_unpacked dhcrelay isc-dhcp-relay "$root"
+  need_unpacked dhclient isc-dhcp-client "$root"
 }
 
-# need_unpacked PROGRAM PACKAGE: unpacks a package of ISC DHCP if its program is missing.
+# need_nginx: unpacks Debian's nginx. The installed package would start a web server.
+need_nginx() {
+  need_unpacked nginx nginx "${NGINX_ROOT:-/var/cache/bindery/nginx}"
+}
+
+# need_unpacked PROGRAM PACKAGE ROOT: unpacks a Debian package to ROOT if its program is missing.
 need_unpacked() {
-  local root=${DHCPD_ROOT:-/var/cache/bindery/dhcpd}
+  local root=$3
   [ -x "$root/usr/sbin/$1" ] || [ -x "$root/sbin/$1" ] && return
   mkdir -p "$root"
   if ! { update_packages && (cd "$root" && apt-get download "$2" && dpkg-deb -x "$2"_*.deb .); } >"$root.log" 2>&1; then
     tail -5 "$root.log" >&2
-    echo "Error: cannot unpack ISC $1 (see the output above; expected: Debian's $2, or $root/usr/sbin/$1)" >&2
+    echo "Error: cannot unpack $1 (see the output above; expected: Debian's $2, or $root/usr/sbin/$1)" >&2
     exit 1
   fi
 }
