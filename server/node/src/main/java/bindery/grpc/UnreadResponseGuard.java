@@ -1,0 +1,140 @@
+package bindery.grpc;
+
+import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.MessageLite;
+import io.grpc.Context;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerBuilder;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerStreamTracer;
+import io.grpc.Status;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Limits the direct memory of gRPC responses that clients have not read, because leasequery answers
+ * need that memory too.
+ *
+ * <p>gRPC buffers a whole message, and keeps it after the service has closed the call, for as long
+ * as the client stays connected. So this class resets such a call after a timeout. It also fails a
+ * call with UNAVAILABLE instead of adding a large message to too many unread ones. Each service has
+ * its own limit, so that lookups cannot block feeders.
+ */
+final class UnreadResponseGuard extends ServerStreamTracer.Factory implements ServerInterceptor {
+  static final long BYTES_MAX = 64 << 20;
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+  // Above the batches of exports and snapshots, which flow control already limits.
+  private static final int SMALL_MESSAGE_BYTES = 256 << 10;
+  private static final Context.Key<Context.CancellableContext> PARENT = Context.key("call-parent");
+  private static final Status BUSY =
+      Status.UNAVAILABLE.withDescription(
+          "clients have left too many large responses of this node unread; try again, or connect"
+              + " to another node");
+
+  private final ScheduledExecutorService timers;
+  private final long bytesMax;
+  private final Duration timeout;
+  private final Map<String, AtomicLong> bytesByService = new ConcurrentHashMap<>();
+
+  UnreadResponseGuard(ScheduledExecutorService timers, long bytesMax, Duration timeout) {
+    this.timers = timers;
+    this.bytesMax = bytesMax;
+    this.timeout = timeout;
+  }
+
+  void install(ServerBuilder<?> server) {
+    server.addStreamTracerFactory(this).intercept(this);
+  }
+
+  // ServerCall cannot reset a stream, but gRPC does so when the call's context ends with a timeout.
+  // So each call's context gets a parent that this class can cancel.
+  @Override
+  public ServerStreamTracer newServerStreamTracer(String method, Metadata headers) {
+    return new ServerStreamTracer() {
+      @Override
+      public Context filterContext(Context context) {
+        Context.CancellableContext parent = context.withCancellation();
+        return parent.withValue(PARENT, parent);
+      }
+    };
+  }
+
+  @Override
+  public <Q, R> ServerCall.Listener<Q> interceptCall(
+      ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+    // gRPC cancels this context when the call has ended and its buffers are free.
+    Context context = Context.current();
+    GuardedCall<Q, R> guarded = new GuardedCall<>(call, context);
+    context.addListener(ended -> guarded.setUnread(0), Runnable::run);
+    return next.startCall(guarded, headers);
+  }
+
+  private final class GuardedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    private final Context context;
+    private final AtomicLong serviceBytes;
+    private volatile boolean isRefused;
+
+    @GuardedBy("this")
+    private long unreadBytes;
+
+    GuardedCall(ServerCall<Q, R> call, Context context) {
+      super(call);
+      this.context = context;
+      serviceBytes =
+          bytesByService.computeIfAbsent(
+              String.valueOf(call.getMethodDescriptor().getServiceName()),
+              name -> new AtomicLong());
+    }
+
+    synchronized void setUnread(long bytes) {
+      long counted = context.isCancelled() ? 0 : bytes;
+      serviceBytes.addAndGet(counted - unreadBytes);
+      unreadBytes = counted;
+    }
+
+    @Override
+    public void sendMessage(R message) {
+      if (isRefused) {
+        return;
+      }
+      int size = message instanceof MessageLite proto ? proto.getSerializedSize() : 0;
+      if (size > SMALL_MESSAGE_BYTES && serviceBytes.get() >= bytesMax) {
+        close(BUSY, new Metadata());
+        isRefused = true;
+        return;
+      }
+      // A service sends a large message only when the previous one has left the buffer.
+      setUnread(size);
+      super.sendMessage(message);
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+      if (isRefused) {
+        return;
+      }
+      super.close(status, trailers);
+      try {
+        Future<?> timer = timers.schedule(this::reset, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        context.addListener(ended -> timer.cancel(false), Runnable::run);
+      } catch (RejectedExecutionException e) {
+        // The server has stopped, which freed all buffers.
+      }
+    }
+
+    private void reset() {
+      PARENT.get(context).cancel(new TimeoutException("the client did not read the response"));
+    }
+  }
+}
