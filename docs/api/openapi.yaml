@@ -227,7 +227,7 @@ components:
           description: False if the reply is truncated, leases may be missing, or a part of the time is unknown.
           type: boolean
         truncated:
-          description: True if there are more results than the limit.
+          description: True if there are more results than the limit, or than fit into the memory for one reply.
           type: boolean
         warnings:
           description: Sentences for people. Their wording can change.

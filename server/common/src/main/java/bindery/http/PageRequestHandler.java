@@ -12,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,9 +30,15 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
   private final HostHeaderCheck hostCheck;
   private final PageWorkers workers;
   private final Duration requestTimeout;
+  private final AtomicLong unsentBytes;
   private boolean hasRequest;
 
-  PageRequestHandler(HostHeaderCheck hostCheck, PageWorkers workers, Duration requestTimeout) {
+  PageRequestHandler(
+      HostHeaderCheck hostCheck,
+      PageWorkers workers,
+      Duration requestTimeout,
+      AtomicLong unsentBytes) {
+    this.unsentBytes = unsentBytes;
     this.hostCheck = hostCheck;
     this.workers = workers;
     this.requestTimeout = requestTimeout;
@@ -63,7 +70,7 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
       return;
     }
     hasRequest = true;
-    PageWriter writer = new PageWriter(context.channel());
+    PageWriter writer = new PageWriter(context.channel(), unsentBytes);
     if (!request.decoderResult().isSuccess()) {
       writer.send(PageResponse.BAD_REQUEST);
       return;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
@@ -50,6 +51,7 @@ public final class PageServer implements AutoCloseable {
       throws IOException {
     PageWorkers workers = new PageWorkers(pages);
     HostHeaderCheck hostCheck = HostHeaderCheck.forListener(address);
+    AtomicLong unsentBytes = new AtomicLong();
     Consumer<ChannelPipeline> handlers =
         pipeline -> {
           tls.ifPresent(enabled -> pipeline.addLast(new TlsDetector(enabled)));
@@ -57,7 +59,7 @@ public final class PageServer implements AutoCloseable {
               .addLast(new WriteTimeoutHandler(WRITE_TIMEOUT_SECONDS))
               .addLast(new HttpServerCodec(decoderConfig()))
               .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
-              .addLast(new PageRequestHandler(hostCheck, workers, requestTimeout));
+              .addLast(new PageRequestHandler(hostCheck, workers, requestTimeout, unsentBytes));
         };
     try {
       return new PageServer(

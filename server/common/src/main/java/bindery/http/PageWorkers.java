@@ -14,16 +14,17 @@ import org.slf4j.LoggerFactory;
 /**
  * Computes the pages of a {@link PageServer} on threads that may block.
  *
- * <p>Two requests run at a time, 64 more wait, and further ones get 503. Up to {@value
- * #STREAMS_MAX} streamed or deferred pages run on separate threads, so that they never delay a
- * health check.
+ * <p>Two requests run at a time, {@value #WAITING_MAX} more wait, and further ones get 503. Up to
+ * {@value #STREAMS_MAX} streamed pages run on separate threads, so that they never delay a health
+ * check.
  */
 final class PageWorkers implements AutoCloseable {
-  static final int STREAMS_MAX = 16;
+  /** More than the lookups that may wait on a node, so that those cannot block a quick one. */
+  static final int STREAMS_MAX = 96;
 
   private static final Logger LOG = LoggerFactory.getLogger(PageWorkers.class);
   private static final int THREADS = 2;
-  private static final int WAITING_MAX = 64;
+  private static final int WAITING_MAX = 2 * STREAMS_MAX;
 
   private final PageProvider pages;
   private final ExecutorService requests =
@@ -65,8 +66,6 @@ final class PageWorkers implements AutoCloseable {
       Page page = pages.page(request);
       if (page instanceof StreamedPage streamed) {
         submit(streams, writer, () -> stream(request, streamed, writer));
-      } else if (page instanceof DeferredPage deferred) {
-        submit(streams, writer, () -> compute(request, deferred, writer));
       } else {
         writer.send((PageResponse) page);
       }
@@ -76,18 +75,9 @@ final class PageWorkers implements AutoCloseable {
     }
   }
 
-  private static void compute(PageRequest request, DeferredPage page, PageWriter writer) {
-    try {
-      writer.send(page.compute(writer::isClosed));
-    } catch (RuntimeException e) {
-      logFailure(request, e);
-      writer.send(PageResponse.INTERNAL_ERROR);
-    }
-  }
-
   private static void stream(PageRequest request, StreamedPage page, PageWriter writer) {
     try {
-      writer.stream(page);
+      writer.stream(page, request.version());
     } catch (IOException e) {
       LOG.debug("event=http_failed {}; the response is incomplete", e.toString());
     } catch (RuntimeException e) {

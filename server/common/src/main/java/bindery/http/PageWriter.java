@@ -1,23 +1,19 @@
 package bindery.http;
 
-import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.DefaultHttpContent;
-import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
-import io.netty.handler.codec.http.LastHttpContent;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Writes one response with the security headers, and then closes the connection. Netty's codec
@@ -25,77 +21,60 @@ import java.nio.charset.StandardCharsets;
  */
 // Nothing needs to wait for a close.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class PageWriter implements StreamedPage.Output {
+final class PageWriter {
   // Trusted Types make the browser reject any script that would parse a string as HTML.
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; object-src 'none';"
           + " frame-ancestors 'none'; require-trusted-types-for 'script'";
 
+  private static final int SMALL_PAGE_BYTES = 64 << 10;
+  private static final long UNSENT_BYTES_MAX = 32 << 20;
+  private static final Duration STREAM_WAIT_MAX = Duration.ofMinutes(2);
+
   private final Channel channel;
+  private final AtomicLong unsentBytes;
 
-  PageWriter(Channel channel) {
+  /** Creates a writer. {@code unsentBytes} counts the complete responses of all connections. */
+  PageWriter(Channel channel, AtomicLong unsentBytes) {
     this.channel = channel;
-  }
-
-  /** Sends a complete response. Does not block. */
-  void send(PageResponse page) {
-    ByteBuf body = encode(page.body());
-    HttpResponse response =
-        new DefaultFullHttpResponse(
-            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(page.status()), body);
-    setHeaders(response, page.type());
-    HttpUtil.setContentLength(response, body.readableBytes());
-    if (page.status() == PageResponse.METHOD_NOT_ALLOWED.status()) {
-      response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
-    }
-    channel.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+    this.unsentBytes = unsentBytes;
   }
 
   /**
-   * Runs the page's body and sends it in chunks. Blocks. After a failure the last chunk is missing,
-   * so the client knows that the body is incomplete.
+   * Sends a complete response. Does not block. While clients leave too much unread, a large
+   * response is replaced by status 503.
    */
-  void stream(StreamedPage page) throws IOException {
-    HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-    setHeaders(response, page.type());
-    HttpUtil.setTransferEncodingChunked(response, true);
-    try {
-      writeAndWait(response);
-      page.body().writeTo(this);
-      writeAndWait(LastHttpContent.EMPTY_LAST_CONTENT);
-    } finally {
-      channel.close();
+  void send(PageResponse page) {
+    if (page.body().length() > SMALL_PAGE_BYTES && unsentBytes.get() > UNSENT_BYTES_MAX) {
+      send(PageResponse.BUSY);
+    } else {
+      send(page.status(), page.type(), page.body().getBytes(StandardCharsets.UTF_8));
     }
   }
 
-  @Override
-  public void write(String text) throws IOException {
-    writeAndWait(new DefaultHttpContent(encode(text)));
-  }
-
-  @Override
-  public boolean isClosed() {
-    return !channel.isActive();
-  }
-
-  // The pipeline's write timeout bounds the wait.
-  private void writeAndWait(Object message) throws IOException {
-    try {
-      ChannelFuture written = channel.writeAndFlush(message).await();
-      if (!written.isSuccess()) {
-        throw new IOException("the client has disconnected or stopped reading", written.cause());
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the HTTP server is stopping");
+  void send(int status, String type, byte[] body) {
+    HttpResponse response =
+        new DefaultFullHttpResponse(
+            HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), Unpooled.wrappedBuffer(body));
+    setHeaders(response, type);
+    HttpUtil.setContentLength(response, body.length);
+    if (status == PageResponse.METHOD_NOT_ALLOWED.status()) {
+      response.headers().set(HttpHeaderNames.ALLOW, "GET, HEAD");
     }
+    int size = body.length;
+    unsentBytes.addAndGet(size);
+    channel
+        .writeAndFlush(response)
+        .addListener(sent -> unsentBytes.addAndGet(-size))
+        .addListener(ChannelFutureListener.CLOSE);
   }
 
-  private static ByteBuf encode(String text) {
-    return Unpooled.wrappedBuffer(text.getBytes(StandardCharsets.UTF_8));
+  /** Runs the page's body and sends it. Blocks. */
+  void stream(StreamedPage page, HttpVersion clientVersion) throws IOException {
+    new PageStream(channel, this, page, clientVersion, STREAM_WAIT_MAX).run();
   }
 
-  private static void setHeaders(HttpResponse response, String type) {
+  static void setHeaders(HttpResponse response, String type) {
     response
         .headers()
         .set(HttpHeaderNames.CONTENT_TYPE, type)

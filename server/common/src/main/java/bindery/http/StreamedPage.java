@@ -1,10 +1,11 @@
 package bindery.http;
 
 import java.io.IOException;
+import java.io.OutputStream;
 
 /**
- * Holds a response with status 200 whose body is sent while it is computed. The client cancels it
- * by closing the connection.
+ * Holds a response whose body is sent while it is computed, normally with status 200. The client
+ * cancels it by closing the connection.
  *
  * @param type the media type
  */
@@ -17,8 +18,14 @@ public record StreamedPage(String type, Body body) implements Page {
 
   /** Sends the parts of a body to the client. */
   public interface Output {
-    /** Blocks until the socket accepts the text; throws if the client left or stopped reading. */
-    void write(String text) throws IOException;
+    /**
+     * Returns the buffered body, which needs no final flush and ignores a close. A write blocks
+     * until the socket accepts it, and throws if the client has left or reads too slowly.
+     */
+    OutputStream body();
+
+    /** Sends this response instead. If a part of the body was already sent, it stays incomplete. */
+    void fail(PageResponse error);
 
     boolean isClosed();
   }

@@ -1,7 +1,13 @@
 package bindery.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
+import io.netty.handler.codec.http.HttpVersion;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -11,8 +17,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
@@ -66,10 +75,89 @@ final class PageServerTest {
     return PageServer.start(any, Optional.empty(), pages, TIMEOUT);
   }
 
+  private static void send(StreamedPage.Output output, String text) throws IOException {
+    output.body().write(text.getBytes(StandardCharsets.US_ASCII));
+    output.body().flush();
+  }
+
+  @Test
+  void streamedPage_shorterThanAChunk_hasAContentLength() throws IOException {
+    try (PageServer server =
+        start(request -> new StreamedPage("text/plain", output -> output.body().write('a')))) {
+      assertThat(readResponse(sendGet(server, "/"))).contains("content-length: 1").endsWith("\na");
+    }
+  }
+
+  @Test
+  void streamedPage_forHttp10_hasNoChunks() throws IOException {
+    String body = "0123456789".repeat(20_000);
+    try (PageServer server =
+            start(request -> new StreamedPage("text/plain", output -> send(output, body)));
+        Socket socket = new Socket(server.address().getAddress(), server.address().getPort())) {
+      socket.setSoTimeout((int) TIMEOUT.toMillis());
+      socket
+          .getOutputStream()
+          .write("GET / HTTP/1.0\r\nHost: localhost\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(readResponse(socket)).doesNotContain("chunked").endsWith("\r\n\r\n" + body);
+    }
+  }
+
+  @Test
+  void streamedPage_forAClientThatKeepsReadingSlowly_endsAtTheTotalWait() throws Exception {
+    ChannelOutboundHandlerAdapter slow =
+        new ChannelOutboundHandlerAdapter() {
+          @Override
+          public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
+            var unused =
+                context.executor().schedule(() -> promise.trySuccess(), 20, TimeUnit.MILLISECONDS);
+          }
+        };
+    CompletableFuture<Channel> accepted = new CompletableFuture<>();
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (HttpListener listener =
+            HttpListener.start(
+                any,
+                "test",
+                1,
+                () -> {},
+                pipeline -> accepted.complete(pipeline.addLast(slow).channel()));
+        Socket client = new Socket(any.getAddress(), listener.address().getPort())) {
+      client.setSoTimeout((int) TIMEOUT.toMillis());
+      Channel channel = accepted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      StreamedPage page =
+          new StreamedPage("text/plain", output -> output.body().write(new byte[4 << 20]));
+      PageWriter writer = new PageWriter(channel, new AtomicLong());
+      PageStream stream =
+          new PageStream(channel, writer, page, HttpVersion.HTTP_1_1, Duration.ofMillis(200));
+
+      assertThatThrownBy(stream::run).hasMessageContaining("reads too slowly");
+      assertThat(readResponse(client)).isEmpty();
+    }
+  }
+
+  @Test
+  void largePages_thatClientsLeaveUnread_areLimited() throws IOException {
+    PageResponse large = PageResponse.text(PageResponse.OK, "a".repeat(17 << 20));
+    try (PageServer server =
+        start(request -> request.path().equals("/large") ? large : PageResponse.NOT_FOUND)) {
+      try (Socket first = sendGet(server, "/large");
+          Socket second = sendGet(server, "/large")) {
+        assertThat(first.getInputStream().read()).isPositive();
+        assertThat(second.getInputStream().read()).isPositive();
+
+        assertThat(readResponse(sendGet(server, "/large")).substring(0, 12)).endsWith("503");
+        assertThat(readResponse(sendGet(server, "/small"))).startsWith("HTTP/1.1 404");
+      }
+      Awaitility.await()
+          .atMost(TIMEOUT)
+          .until(() -> readResponse(sendGet(server, "/large")).startsWith("HTTP/1.1 200"));
+    }
+  }
+
   @Test
   void streamedPage_complete_endsWithTheLastChunk() throws IOException {
     try (PageServer server =
-        start(request -> new StreamedPage("text/plain", output -> output.write("one")))) {
+        start(request -> new StreamedPage("text/plain", output -> send(output, "one")))) {
       assertThat(readResponse(sendGet(server, "/")))
           .contains("cache-control: no-store")
           .endsWith("\r\n\r\n3\r\none\r\n0\r\n\r\n");
@@ -77,16 +165,18 @@ final class PageServerTest {
   }
 
   @Test
-  void deferredPage_choosesItsStatus_andEndsWhenTheClientDisconnects() throws IOException {
+  void streamedPage_choosesItsStatus_andEndsWhenTheClientDisconnects() throws IOException {
     AtomicInteger running = new AtomicInteger();
-    DeferredPage missing = isClosed -> PageResponse.NOT_FOUND;
-    DeferredPage endless =
-        isClosed -> {
-          running.incrementAndGet();
-          Awaitility.await().atMost(TIMEOUT).until(isClosed::getAsBoolean);
-          running.decrementAndGet();
-          return PageResponse.NOT_FOUND;
-        };
+    StreamedPage missing =
+        new StreamedPage("text/plain", output -> output.fail(PageResponse.NOT_FOUND));
+    StreamedPage endless =
+        new StreamedPage(
+            "text/plain",
+            output -> {
+              running.incrementAndGet();
+              Awaitility.await().atMost(TIMEOUT).until(output::isClosed);
+              running.decrementAndGet();
+            });
     try (PageServer server = start(request -> request.path().equals("/scan") ? endless : missing)) {
       Socket client = sendGet(server, "/scan");
       Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == 1);
@@ -101,7 +191,7 @@ final class PageServerTest {
   void streamedPage_failing_omitsTheLastChunk() throws IOException {
     StreamedPage.Body failing =
         output -> {
-          output.write("one");
+          send(output, "one");
           throw new IllegalStateException("expected by the test");
         };
     try (PageServer server = start(request -> new StreamedPage("text/plain", failing))) {

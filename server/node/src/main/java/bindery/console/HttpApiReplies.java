@@ -6,10 +6,10 @@ import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the HTTP API's replies. Each starts with a {@code result}, which is {@code nobody} only if
@@ -18,16 +18,18 @@ import java.util.List;
 final class HttpApiReplies {
   private HttpApiReplies() {}
 
-  static ObjectNode leases(LeasesResponse found) {
+  static JsonReply leases(LeasesResponse found) {
     LookupSummary summary = found.getSummary();
     boolean isComplete = !summary.getTruncated() && LeaseColumns.warnings(summary).isEmpty();
     ObjectNode reply = start(found.getLeasesCount() > 0 ? "found" : absent(isComplete), isComplete);
-    ArrayNode leases = reply.putArray("leases");
-    found.getLeasesList().forEach(lease -> leases.add(LookupJson.lease(lease)));
-    return finish(reply, found.getInterpretationsList(), found.getMatchedList(), summary);
+    return new JsonReply(
+        reply,
+        "leases",
+        found.getLeasesList().stream().map(LookupJson::lease).iterator(),
+        tail(found.getInterpretationsList(), found.getMatchedList(), summary));
   }
 
-  static ObjectNode history(LeaseHistoryResponse history) {
+  static JsonReply history(LeaseHistoryResponse history) {
     LookupSummary summary = history.getSummary();
     boolean mayLackLeases = summary.getRelayDataWarningsCount() > 0;
     boolean isComplete =
@@ -43,25 +45,32 @@ final class HttpApiReplies {
             .put("sole_holder", hasSoleHolder ? clients.get(0) : null)
             .put("from", LeaseColumns.time(history.getFrom()))
             .put("until", LeaseColumns.time(history.getTo()));
-    ArrayNode timeline = reply.putArray("timeline");
-    for (ObjectNode entry : LookupJson.timeline(history)) {
-      // The released commands keep such a row and print a warning, but a script reads no warning.
-      if (mayLackLeases && entry.path("type").asText().equals("nobody")) {
-        entry
-            .put("type", "unknown")
-            .put("reason", "no_relay_data")
-            .put("source", "")
-            .put("description", "a lease without relay data may have been on this line");
-      }
-      timeline.add(entry);
+    Stream<ObjectNode> timeline =
+        LookupJson.timeline(history).map(entry -> mayLackLeases ? doubtNobody(entry) : entry);
+    return new JsonReply(reply, "timeline", timeline.iterator(), historyTail(history));
+  }
+
+  // The released commands keep such a row and print a warning, but a script reads no warning.
+  private static ObjectNode doubtNobody(ObjectNode entry) {
+    if (!entry.path("type").asText().equals("nobody")) {
+      return entry;
     }
+    return entry
+        .put("type", "unknown")
+        .put("reason", "no_relay_data")
+        .put("source", "")
+        .put("description", "a lease without relay data may have been on this line");
+  }
+
+  private static ObjectNode historyTail(LeaseHistoryResponse history) {
+    LookupSummary summary = history.getSummary();
     if (history.getAddress().isEmpty()) {
-      return finish(reply, history.getInterpretationsList(), history.getMatchedList(), summary);
+      return tail(history.getInterpretationsList(), history.getMatchedList(), summary);
     }
     List<String> searched =
         List.of(
             (history.getAddress().contains("/") ? "prefix " : "address ") + history.getAddress());
-    return finish(reply, searched, periods.isEmpty() ? List.of() : searched, summary);
+    return tail(searched, history.getPeriodsCount() == 0 ? List.of() : searched, summary);
   }
 
   private static String absent(boolean isComplete) {
@@ -72,9 +81,10 @@ final class HttpApiReplies {
     return JsonNodeFactory.instance.objectNode().put("result", result).put("complete", isComplete);
   }
 
-  private static ObjectNode finish(
-      ObjectNode reply, List<String> searched, List<String> matched, LookupSummary summary) {
-    reply.put("truncated", summary.getTruncated());
+  private static ObjectNode tail(
+      List<String> searched, List<String> matched, LookupSummary summary) {
+    ObjectNode reply =
+        JsonNodeFactory.instance.objectNode().put("truncated", summary.getTruncated());
     LeaseColumns.warnings(summary).forEach(reply.putArray("warnings")::add);
     searched.forEach(reply.putArray("searched")::add);
     matched.forEach(reply.putArray("matched")::add);

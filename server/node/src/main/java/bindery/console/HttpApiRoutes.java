@@ -1,35 +1,37 @@
 package bindery.console;
 
-import bindery.http.DeferredPage;
 import bindery.http.Page;
 import bindery.http.PageRequest;
 import bindery.http.PageResponse;
+import bindery.http.StreamedPage;
 import bindery.lookup.LeaseLookup;
 import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
-import bindery.model.VisibleText;
+import bindery.lookup.WholeResult;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
-import bindery.v1.LeasesResponse;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.netty.util.NetUtil;
+import java.io.IOException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Function;
+import java.util.function.Consumer;
 
 /**
  * Serves the HTTP API that docs/api/openapi.yaml specifies, to senders that {@link ConsoleAccess}
  * allows.
  *
- * <p>A reply is sent only when its lookup has ended, so a failure always has an error status.
- * Closing the connection cancels the lookup. Thread-safe.
+ * <p>A reply starts only when the whole result is known, so a failed lookup always has an error
+ * status. Closing the connection cancels the lookup. Thread-safe.
  */
 final class HttpApiRoutes {
   static final String PREFIX = "/api/";
 
   private static final String LEASES = PREFIX + "v1/leases";
   private static final String HISTORY = PREFIX + "v1/history";
+  private static final String JSON = "application/json";
   private static final int GATEWAY_TIMEOUT = 504;
 
   private final LeaseLookup lookup;
@@ -44,16 +46,27 @@ final class HttpApiRoutes {
       LookupAudit.refused(caller(request, decision, () -> false), request.path(), request.query());
       return forbidden(decision);
     }
-    Function<LookupCaller, ObjectNode> call;
+    BiConsumer<LookupCaller, Consumer<JsonReply>> call;
     try {
       switch (request.path()) {
         case LEASES -> {
           FindLeasesRequest find = HttpApiQuery.parseLeases(request.query());
-          call = caller -> HttpApiReplies.leases(find(find, caller));
+          call =
+              (caller, out) ->
+                  lookup.find(
+                      find,
+                      /* waitsForCount= */ true,
+                      caller,
+                      WholeResult.ofLeases(found -> out.accept(HttpApiReplies.leases(found))));
         }
         case HISTORY -> {
           LeaseHistoryRequest history = HttpApiQuery.parseHistory(request.query());
-          call = caller -> HttpApiReplies.history(lookup.history(history, caller));
+          call =
+              (caller, out) ->
+                  lookup.history(
+                      history,
+                      caller,
+                      WholeResult.ofHistory(found -> out.accept(HttpApiReplies.history(found))));
         }
         default -> {
           return error(
@@ -65,13 +78,18 @@ final class HttpApiRoutes {
     } catch (IllegalArgumentException e) {
       return invalid(e);
     }
-    return (DeferredPage)
-        isClosed -> {
-          PageResponse reply = run(call, caller(request, decision, isClosed));
-          // A certificate can be revoked during a scan.
-          AccessDecision latest = access.check(request);
-          return latest.isAllowed() ? reply : forbidden(latest);
-        };
+    return new StreamedPage(
+        JSON,
+        output -> {
+          try {
+            // A certificate can be revoked during a scan.
+            call.accept(
+                caller(request, decision, output::isClosed),
+                reply -> send(reply, access.check(request), output));
+          } catch (LookupException e) {
+            output.fail(failure(e));
+          }
+        });
   }
 
   private static LookupCaller caller(
@@ -80,24 +98,26 @@ final class HttpApiRoutes {
         "http-api", decision.sender(), NetUtil.toSocketAddressString(request.peer()), isCancelled);
   }
 
-  private LeasesResponse find(FindLeasesRequest request, LookupCaller caller) {
-    LeasesResponse.Builder found = LeasesResponse.newBuilder();
-    lookup.find(request, /* waitsForCount= */ true, caller, found::mergeFrom);
-    return found.build();
+  private static void send(JsonReply reply, AccessDecision decision, StreamedPage.Output output) {
+    if (!decision.isAllowed()) {
+      output.fail(forbidden(decision));
+      return;
+    }
+    try {
+      reply.writeTo(output.body());
+    } catch (IOException e) {
+      throw LookupException.cancelled();
+    }
   }
 
-  private static PageResponse run(Function<LookupCaller, ObjectNode> call, LookupCaller caller) {
-    try {
-      return json(PageResponse.OK, call.apply(caller));
-    } catch (LookupException e) {
-      String message = String.valueOf(e.getMessage());
-      return switch (e.kind()) {
-        case INVALID -> invalid(e);
-        case UNAVAILABLE, CANCELLED -> error(PageResponse.UNAVAILABLE, "unavailable", message);
-        case BUSY -> error(PageResponse.UNAVAILABLE, "busy", message);
-        case TIMED_OUT -> error(GATEWAY_TIMEOUT, "timed_out", message);
-      };
-    }
+  private static PageResponse failure(LookupException e) {
+    String message = String.valueOf(e.getMessage());
+    return switch (e.kind()) {
+      case INVALID -> invalid(e);
+      case UNAVAILABLE, CANCELLED -> error(PageResponse.UNAVAILABLE, "unavailable", message);
+      case BUSY -> error(PageResponse.UNAVAILABLE, "busy", message);
+      case TIMED_OUT -> error(GATEWAY_TIMEOUT, "timed_out", message);
+    };
   }
 
   private static PageResponse invalid(RuntimeException e) {
@@ -112,12 +132,8 @@ final class HttpApiRoutes {
   }
 
   private static PageResponse error(int status, String code, String message) {
-    return json(
-        status, JsonNodeFactory.instance.objectNode().put("error", code).put("message", message));
-  }
-
-  // JSON escaping leaves some characters that terminals interpret.
-  private static PageResponse json(int status, ObjectNode body) {
-    return new PageResponse(status, "application/json", VisibleText.of(body.toString()) + "\n");
+    ObjectNode body =
+        JsonNodeFactory.instance.objectNode().put("error", code).put("message", message);
+    return new PageResponse(status, JSON, JsonReply.text(body) + "\n");
   }
 }

@@ -9,9 +9,9 @@ import bindery.lookup.LeaseWorkbook;
 import bindery.lookup.LookupAudit;
 import bindery.lookup.LookupCaller;
 import bindery.lookup.LookupException;
+import bindery.lookup.WholeResult;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
-import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -20,7 +20,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.util.NetUtil;
-import java.io.IOException;
 
 /**
  * Serves the console's lookups under {@value #PREFIX}, to senders that {@link ConsoleAccess}
@@ -37,7 +36,7 @@ public final class LookupRoutes {
   private final LeaseLookup lookup;
 
   private interface Call {
-    void run(LookupCaller caller, ResponseLines out) throws IOException;
+    void run(LookupCaller caller, ResponseLines out);
   }
 
   public LookupRoutes(LeaseLookup lookup) {
@@ -63,11 +62,12 @@ public final class LookupRoutes {
         case "leases-spreadsheet" -> {
           FindLeasesRequest find = parse(request, FindLeasesRequest.newBuilder()).build();
           call =
-              (caller, out) -> {
-                LeasesResponse.Builder found = LeasesResponse.newBuilder();
-                lookup.find(find, caller, found::mergeFrom);
-                out.sendFile(LeaseWorkbook.of(find, found.build()));
-              };
+              (caller, out) ->
+                  lookup.find(
+                      find,
+                      caller,
+                      WholeResult.ofLeases(
+                          found -> out.sendFile(file -> LeaseWorkbook.write(file, find, found))));
         }
         case "history" -> {
           LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
@@ -77,7 +77,12 @@ public final class LookupRoutes {
           LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
           call =
               (caller, out) ->
-                  out.sendFile(LeaseWorkbook.of(history, lookup.history(history, caller)));
+                  lookup.history(
+                      history,
+                      caller,
+                      WholeResult.ofHistory(
+                          found ->
+                              out.sendFile(file -> LeaseWorkbook.write(file, history, found))));
         }
         case "relays" -> {
           ListRelaysRequest relays = parse(request, ListRelaysRequest.newBuilder()).build();

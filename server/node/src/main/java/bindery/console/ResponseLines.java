@@ -5,7 +5,13 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.function.Supplier;
 
 /**
@@ -21,33 +27,47 @@ final class ResponseLines {
 
   private final StreamedPage.Output output;
   private final Supplier<AccessDecision> access;
+  private final Writer text;
   private volatile boolean hasFailed;
+
+  /** Writes a file to a stream. */
+  interface FileContent {
+    void writeTo(OutputStream out) throws IOException;
+  }
+
+  private interface Line {
+    void write() throws IOException;
+  }
 
   ResponseLines(StreamedPage.Output output, Supplier<AccessDecision> access) {
     this.output = output;
     this.access = access;
+    text = new BufferedWriter(new OutputStreamWriter(output.body(), StandardCharsets.UTF_8));
   }
 
   void send(Message response) {
-    try {
-      writeIfAllowed(JSON.print(response));
-    } catch (InvalidProtocolBufferException e) {
-      throw new IllegalStateException("a lookup response has no JSON form", e);
-    }
+    writeIfAllowed(() -> JSON.appendTo(response, text));
   }
 
   /** Sends a file in Base64 as the last line. */
-  void sendFile(byte[] content) {
-    writeIfAllowed(JsonNodeFactory.instance.objectNode().put("file", content).toString());
+  void sendFile(FileContent content) {
+    writeIfAllowed(
+        () -> {
+          text.append("{\"file\":\"").flush();
+          try (OutputStream encoded = Base64.getEncoder().wrap(output.body())) {
+            content.writeTo(encoded);
+          }
+          text.write("\"}");
+        });
   }
 
-  private void writeIfAllowed(String line) {
+  private void writeIfAllowed(Line line) {
     access.get().denial().ifPresentOrElse(this::fail, () -> write(line));
   }
 
   /** Sends an error as the last line. */
   void fail(String message) {
-    write(JsonNodeFactory.instance.objectNode().put("error", message).toString());
+    write(() -> text.write(JsonNodeFactory.instance.objectNode().put("error", message).toString()));
     hasFailed = true;
   }
 
@@ -56,12 +76,15 @@ final class ResponseLines {
     return hasFailed || output.isClosed();
   }
 
-  private void write(String line) {
+  private void write(Line line) {
     if (hasFailed) {
       return;
     }
     try {
-      output.write(line + "\n");
+      line.write();
+      text.append('\n').flush();
+    } catch (InvalidProtocolBufferException e) {
+      throw new IllegalStateException("a lookup response has no JSON form", e);
     } catch (IOException e) {
       hasFailed = true;
     }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -39,9 +40,18 @@ final class BindingCounter implements AutoCloseable {
     this.localPacers = localPacers;
   }
 
-  /** Counts now. */
-  CensusCache.Count fresh(ScanPacer pacer) {
-    return cache.refresh(() -> countWithPermit(pacer));
+  /**
+   * Counts now. {@code onCounted} runs before the next count can start, so it may wait for memory
+   * without letting counts pile up.
+   */
+  CensusCache.Count fresh(ScanPacer pacer, Consumer<CensusCache.Count> onCounted) {
+    return pacer.withPermit(
+        scans,
+        () -> {
+          CensusCache.Count count = cache.refresh(() -> count(pacer));
+          onCounted.accept(count);
+          return count;
+        });
   }
 
   /** Counts only if the cached count has expired. */

@@ -21,11 +21,13 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the leases of one search or export, and sends them in responses of bounded size. */
 final class LeaseBatcher {
   private static final int BATCH_BYTES = 64 << 10;
+  private static final int LEASE_OVERHEAD_BYTES = 1_200;
 
   private final Consumer<LeasesResponse> out;
   private final long limit;
@@ -34,6 +36,7 @@ final class LeaseBatcher {
   private final boolean includesNextHop;
   private LeasesResponse.Builder batch = LeasesResponse.newBuilder();
   private int batchBytes;
+  private long heapBytes;
   private long count;
   private long expiredOmitted;
   private boolean isTruncated;
@@ -68,8 +71,14 @@ final class LeaseBatcher {
     this.includesExpired = includesExpired;
   }
 
-  /** Adds a lease; returns false if it exceeds the limit. */
-  boolean add(LookupSnapshot snapshot, BindingDetails binding, LeaseDetails details) {
+  /**
+   * Adds a lease; returns false if it exceeds the limit.
+   *
+   * @param memory receives the estimated heap bytes of all leases so far, because the consumer may
+   *     keep them. It returns false if they are too many
+   */
+  boolean add(
+      LookupSnapshot snapshot, BindingDetails binding, LeaseDetails details, LongPredicate memory) {
     StoredLease lease = details.stored();
     boolean isExpired = lease.validEnd() <= snapshot.now();
     if (isExpired && !includesExpired) {
@@ -115,6 +124,11 @@ final class LeaseBatcher {
       found.setNextHop(NextHopReport.of(snapshot, binding, lease));
     }
     FoundLease built = found.build();
+    heapBytes += LEASE_OVERHEAD_BYTES + built.getSerializedSize();
+    if (!memory.test(heapBytes)) {
+      isTruncated = true;
+      return false;
+    }
     batch.addLeases(built);
     count++;
     batchBytes += built.getSerializedSize();

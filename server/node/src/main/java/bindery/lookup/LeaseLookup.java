@@ -25,14 +25,16 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the calls of lookup.proto without a transport, and writes each to the audit log.
  *
  * <p>Methods block, pass their responses to the consumer on the caller's thread, and throw {@link
- * LookupException} if they cannot finish. At most two scans and two exports run at a time; others
- * wait before they pin a snapshot. Thread-safe.
+ * LookupException} if they cannot finish. They wait for the {@link LookupLimits}. A result counts
+ * against those only until the method returns, so the consumer must have sent it by then.
+ * Thread-safe.
  */
 public final class LeaseLookup implements AutoCloseable {
   /** Longer than the interval at which the feeders confirm that they have missed nothing. */
@@ -42,26 +44,29 @@ public final class LeaseLookup implements AutoCloseable {
   private static final int LIMIT_DEFAULT = 1_000;
   private static final int LIMIT_MAX = 10_000;
 
-  private static final int SCANS_MAX = 2;
-  private static final int EXPORTS_MAX = 2;
-
   // While a snapshot is pinned, RocksDB cannot drop the rows that were overwritten since.
   private static final Duration SEARCH_TIMEOUT = Duration.ofMinutes(10);
   private static final Duration EXPORT_TIMEOUT = Duration.ofHours(1);
 
   private final LookupContext context;
+  private final LookupLimits limits;
   private final BindingCounter counter;
   private volatile boolean isClosed;
 
-  // Separate, so that exports to slow clients do not block searches.
-  private final Semaphore scans = new Semaphore(SCANS_MAX, true);
-  private final Semaphore exports = new Semaphore(EXPORTS_MAX, true);
+  // The requestors of a relay list are known only when they are already in memory. So a list
+  // expects as many as the previous one had, and the first expects the worst.
+  private volatile int expectedRequestors = Integer.MAX_VALUE;
 
   public LeaseLookup(LookupContext context) {
+    this(context, new LookupLimits());
+  }
+
+  LeaseLookup(LookupContext context, LookupLimits limits) {
+    this.limits = limits;
     this.context = context;
     counter =
         new BindingCounter(
-            context, scans, () -> newPacer(SEARCH_TIMEOUT, () -> false, progress -> {}));
+            context, limits.scans, () -> newPacer(SEARCH_TIMEOUT, () -> false, progress -> {}));
   }
 
   /** Finds the leases that match any interpretation of the request's value, each once. */
@@ -83,8 +88,9 @@ public final class LeaseLookup implements AutoCloseable {
     LeaseBatcher leases = new LeaseBatcher(out, limit(request), request.getIncludeExpired());
     List<HoldingPeriod> last = new ArrayList<>();
     ScanPacer pacer = newPacer(SEARCH_TIMEOUT, caller.isCancelled(), leases::sendProgress);
-    LookupAudit.run(
+    run(
         caller,
+        pacer,
         "find",
         LookupAudit.describe(request),
         () -> leases.count() + last.size(),
@@ -94,13 +100,14 @@ public final class LeaseLookup implements AutoCloseable {
               LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
           LookupSummary.Builder summary =
               read(
-                  search.needsScan() ? scans : null,
+                  search.needsScan() ? limits.scans : null,
                   pacer,
                   snapshot -> {
                     pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
                     search.visit(
                         snapshot.view().search(pacer::onRow),
-                        (binding, lease) -> leases.add(snapshot, binding, lease));
+                        (binding, lease) ->
+                            leases.add(snapshot, binding, lease, pacer::reserveMemory));
                     if (leases.count() == 0
                         && request.getIncludeLast()
                         && SearchKeyParser.isExact(request)) {
@@ -168,35 +175,37 @@ public final class LeaseLookup implements AutoCloseable {
 
   private List<HoldingPeriod> lastPeriods(
       LeaseSearch search, LookupSnapshot snapshot, ScanPacer pacer) {
+    snapshot.view().setTimelineMemory(pacer::reserveMemory);
     // A search that scanned the bindings already holds a permit.
     boolean needsPermit = !search.needsScan() && search.address().isEmpty();
     return new HistoryReport(snapshot)
         .lastPeriods(
             pacer.withPermit(
-                needsPermit ? scans : null,
+                needsPermit ? limits.scans : null,
                 () -> search.timeline(snapshot.view(), 0, snapshot.now(), pacer)));
   }
 
-  /** Sends all leases of one snapshot, ordered by link and client. */
+  /** Sends all leases of one snapshot, ordered by link and client. The consumer must keep none. */
   public void export(
       ExportLeasesRequest request, LookupCaller caller, Consumer<LeasesResponse> out) {
     LeaseBatcher leases = new LeaseBatcher(out, request);
     ScanPacer pacer = newPacer(EXPORT_TIMEOUT, caller.isCancelled(), leases::sendProgress);
-    LookupAudit.run(
+    run(
         caller,
+        pacer,
         "export",
         "",
         leases::count,
         () ->
             read(
-                exports,
+                limits.exports,
                 pacer,
                 snapshot -> {
                   pacer.expectRows(snapshot.view().bindingsEstimate());
                   snapshot
                       .view()
                       .search(pacer::onRow)
-                      .all((binding, lease) -> leases.add(snapshot, binding, lease));
+                      .all((binding, lease) -> leases.add(snapshot, binding, lease, bytes -> true));
                   leases.finish(leases.summary(snapshot));
                   return leases;
                 }));
@@ -211,15 +220,20 @@ public final class LeaseLookup implements AutoCloseable {
             SEARCH_TIMEOUT,
             caller.isCancelled(),
             progress -> out.accept(ListRelaysResponse.newBuilder().setProgress(progress).build()));
-    LookupAudit.run(
+    run(
         caller,
+        pacer,
         "relays",
         "",
         results::get,
         () -> {
+          Consumer<CensusCache.Count> reserve =
+              counted -> pacer.reserveMemory(RelayReport.heapBytes(counted, expectedRequestors));
           CensusCache.Count count =
-              request.getAllowCached() ? counter.cached(pacer) : counter.fresh(pacer);
+              request.getAllowCached() ? counter.cached(pacer) : counter.fresh(pacer, reserve);
+          reserve.accept(count);
           ListRelaysResponse response = RelayReport.build(count, context.lastQueries().get());
+          expectedRequestors = response.getLastQueriesCount();
           results.set(response.getRelaysCount());
           out.accept(response);
         });
@@ -233,14 +247,17 @@ public final class LeaseLookup implements AutoCloseable {
     return counter.local().census();
   }
 
-  /** Reports who held an address or prefix, or what a subscriber held, during a time range. */
-  public LeaseHistoryResponse history(LeaseHistoryRequest request, LookupCaller caller) {
+  /** Returns the history, which then no longer counts against the limits. */
+  LeaseHistoryResponse history(LeaseHistoryRequest request, LookupCaller caller) {
     AtomicReference<LeaseHistoryResponse> last = new AtomicReference<>();
     history(request, caller, last::set);
     return Objects.requireNonNull(last.get());
   }
 
-  /** Sends the progress, and then the history. */
+  /**
+   * Reports who held an address or prefix, or what a subscriber held, during a time range. Sends
+   * the progress, and then the history.
+   */
   public void history(
       LeaseHistoryRequest request, LookupCaller caller, Consumer<LeaseHistoryResponse> out) {
     AtomicLong results = new AtomicLong();
@@ -250,8 +267,9 @@ public final class LeaseLookup implements AutoCloseable {
             caller.isCancelled(),
             progress ->
                 out.accept(LeaseHistoryResponse.newBuilder().setProgress(progress).build()));
-    LookupAudit.run(
+    run(
         caller,
+        pacer,
         "history",
         LookupAudit.describe(request),
         results::get,
@@ -268,8 +286,7 @@ public final class LeaseLookup implements AutoCloseable {
                       List.of(
                           new SearchKey.ByPrefix(
                               SearchKeyParser.parseAddress(request.getAddress()))));
-          LeaseHistoryResponse.Builder history =
-              confirmedHistory(request, search, pacer).toBuilder();
+          LeaseHistoryResponse.Builder history = confirmedHistory(request, search, pacer);
           warnOfMissingRelayData(search, history.getSummaryBuilder(), /* mayScan= */ true, pacer);
           results.set(history.getPeriodsCount());
           out.accept(history.build());
@@ -277,9 +294,9 @@ public final class LeaseLookup implements AutoCloseable {
   }
 
   // Feeders confirm every few seconds, so a short wait turns "unknown" into an answer.
-  private LeaseHistoryResponse confirmedHistory(
+  private LeaseHistoryResponse.Builder confirmedHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
-    LeaseHistoryResponse history = readHistory(request, search, pacer);
+    LeaseHistoryResponse.Builder history = readHistory(request, search, pacer);
     if (isConfirmed(history) || context.confirmationWait().isZero()) {
       return history;
     }
@@ -294,36 +311,40 @@ public final class LeaseLookup implements AutoCloseable {
     long deadline = System.nanoTime() + context.confirmationWait().toNanos();
     boolean needsScan = search.address().isEmpty();
     while (!isConfirmed(history) && System.nanoTime() - deadline < 0) {
+      history.clear(); // frees the memory for the next read
       pacer.reportProgress();
       try {
         Thread.sleep(CONFIRMATION_POLL_MILLIS);
       } catch (InterruptedException e) {
         throw LookupException.interrupted();
       }
-      history = needsScan ? readCoverage(fixed, search) : readHistory(fixed, search, pacer);
+      history = needsScan ? readCoverage(fixed, search, pacer) : readHistory(fixed, search, pacer);
     }
     return needsScan ? readHistory(fixed, search, pacer) : history;
   }
 
-  private static boolean isConfirmed(LeaseHistoryResponse history) {
+  private static boolean isConfirmed(LeaseHistoryResponse.Builder history) {
     return history.getUnknownList().stream()
         .noneMatch(part -> part.getReason() == UnknownInterval.Reason.NOT_CONFIRMED);
   }
 
-  private LeaseHistoryResponse readCoverage(LeaseHistoryRequest request, LeaseSearch search) {
+  private LeaseHistoryResponse.Builder readCoverage(
+      LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
     try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
+      snapshot.view().setTimelineMemory(pacer::reserveMemory);
       return new HistoryReport(snapshot)
           .build(request, (from, to) -> search.coverage(snapshot.view(), from, to))
-          .build();
+          .clearPeriods();
     }
   }
 
-  private LeaseHistoryResponse readHistory(
+  private LeaseHistoryResponse.Builder readHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
     return pacer.withPermit(
-        search.address().isPresent() ? null : scans,
+        search.address().isPresent() ? null : limits.scans,
         () -> {
           try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
+            snapshot.view().setTimelineMemory(pacer::reserveMemory);
             HistoryReport report = new HistoryReport(snapshot);
             return search
                 .address()
@@ -331,9 +352,24 @@ public final class LeaseLookup implements AutoCloseable {
                 .orElseGet(
                     () ->
                         report.ofSubscriber(
-                            request, search, (int) limit(request.getSearch()), pacer));
+                            request, search, (int) limit(request.getSearch()), pacer))
+                .toBuilder();
           }
         });
+  }
+
+  private static void run(
+      LookupCaller caller,
+      ScanPacer pacer,
+      String call,
+      String search,
+      LongSupplier results,
+      Runnable lookup) {
+    try {
+      LookupAudit.run(caller, call, search, results, lookup);
+    } finally {
+      pacer.releaseMemory();
+    }
   }
 
   /** Runs the reader on a new snapshot, while it holds one of the permits if there are any. */
@@ -361,7 +397,7 @@ public final class LeaseLookup implements AutoCloseable {
           }
         };
     return new ScanPacer(
-        ScanPacer.Clock.SYSTEM, timeout, context.isBusy(), checkCancelled, onProgress);
+        ScanPacer.Clock.SYSTEM, limits, timeout, context.isBusy(), checkCancelled, onProgress);
   }
 
   /** Aborts the running scans, so that they release their snapshots. Does not wait for them. */

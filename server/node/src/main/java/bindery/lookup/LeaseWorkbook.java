@@ -7,10 +7,9 @@ import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.dhatim.fastexcel.Workbook;
@@ -25,6 +24,9 @@ public final class LeaseWorkbook {
   private static final Pattern ESCAPE = Pattern.compile("_(?=x\\p{XDigit}{4}_)");
 
   private static final int LABEL_COLUMN_CHARS = 32;
+
+  // The rows of the first flush decide the widths of the columns.
+  private static final int ROWS_PER_FLUSH = 1_000;
 
   private final Workbook workbook;
   private final int rowsMax;
@@ -45,44 +47,52 @@ public final class LeaseWorkbook {
     sheet = newSheet();
   }
 
-  /** Returns a workbook with the result of a search: its leases, or else the last ones. */
-  public static byte[] of(FindLeasesRequest request, LeasesResponse found) throws IOException {
+  /** Writes a workbook with the result of a search: its leases, or else the last ones. */
+  public static void write(OutputStream out, FindLeasesRequest request, LeasesResponse found)
+      throws IOException {
     LookupQuestion question = LookupQuestion.of(request, found.getSummary());
     if (found.getLastPeriodsCount() > 0) {
       LeaseHistoryResponse last =
           LeaseHistoryResponse.newBuilder().addAllPeriods(found.getLastPeriodsList()).build();
-      return of(LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(last), question);
+      write(out, LeaseColumns.HISTORY_HEADER, LeaseColumns.rows(last).iterator(), question);
+      return;
     }
-    return of(
+    write(
+        out,
         LeaseColumns.LEASE_HEADER,
         found.getLeasesList().stream()
             .map(lease -> LeaseColumns.cells(lease, text -> text))
-            .toList(),
+            .iterator(),
         question);
   }
 
-  /** Returns a workbook with the periods, unknown times and vacant times of a history. */
-  public static byte[] of(LeaseHistoryRequest request, LeaseHistoryResponse history)
+  /** Writes a workbook with the periods, unknown times and vacant times of a history. */
+  public static void write(
+      OutputStream out, LeaseHistoryRequest request, LeaseHistoryResponse history)
       throws IOException {
-    return of(
+    write(
+        out,
         LeaseColumns.HISTORY_HEADER,
-        LeaseColumns.rows(history),
+        LeaseColumns.rows(history).iterator(),
         LookupQuestion.of(request, history));
   }
 
   // The file is passed on without the page, so it carries the question and the warnings itself.
-  private static byte[] of(String header, List<List<String>> results, LookupQuestion question)
+  private static void write(
+      OutputStream out, String header, Iterator<List<String>> results, LookupQuestion question)
       throws IOException {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
     LeaseWorkbook file = new LeaseWorkbook(out, Worksheet.MAX_ROWS, header);
-    List<List<String>> rows = new ArrayList<>(results);
-    rows.add(List.of());
-    rows.addAll(question.rows());
-    rows.forEach(
-        cells -> file.addRow(file.sheet, cells.stream().map(LeaseWorkbook::escape).toList()));
     // Automatic widths would stretch these columns to the length of a sentence.
     file.sheet.width(0, LABEL_COLUMN_CHARS);
     file.sheet.width(1, LABEL_COLUMN_CHARS);
+    while (results.hasNext()) {
+      file.addEscapedRow(results.next());
+      if (file.row % ROWS_PER_FLUSH == 0) {
+        file.sheet.flush();
+      }
+    }
+    file.addEscapedRow(List.of());
+    question.rows().forEach(file::addEscapedRow);
     LookupSummary summary = question.summary();
     LeaseColumns.warnings(summary)
         .forEach(text -> file.addRow(file.sheet, List.of("Warning: " + escape(text))));
@@ -90,7 +100,10 @@ public final class LeaseWorkbook {
       file.addRow(file.sheet, List.of("Warning: there are more results than this file has"));
     }
     file.finish();
-    return out.toByteArray();
+  }
+
+  private void addEscapedRow(List<String> cells) {
+    addRow(sheet, cells.stream().map(LeaseWorkbook::escape).toList());
   }
 
   private static String escape(String text) {

@@ -33,7 +33,11 @@ public final class LookupException extends RuntimeException {
     return new LookupException(Kind.INVALID, message);
   }
 
-  static LookupException cancelled() {
+  static LookupException busy(String reason) {
+    return new LookupException(Kind.BUSY, reason + "; try again, or connect to another node");
+  }
+
+  public static LookupException cancelled() {
     return new LookupException(Kind.CANCELLED, "the lookup was cancelled");
   }
 

@@ -13,6 +13,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class LookupJson {
   private LookupJson() {}
 
-  private record Entry(long from, ObjectNode json) {}
+  private record Entry(long from, Supplier<ObjectNode> json) {}
 
   public static ObjectNode lease(FoundLease lease) {
     ObjectNode object = JsonNodeFactory.instance.objectNode();
@@ -71,20 +73,25 @@ public final class LookupJson {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns one object for each period, unknown time and vacant time, oldest first. */
-  public static List<ObjectNode> timeline(LeaseHistoryResponse history) {
+  /**
+   * Returns one object for each period, unknown time and vacant time, oldest first. Each is built
+   * only when it is consumed.
+   */
+  public static Stream<ObjectNode> timeline(LeaseHistoryResponse history) {
     List<Entry> entries = new ArrayList<>();
     for (HoldingPeriod period : history.getPeriodsList()) {
-      entries.add(new Entry(period.getSince(), entry(period)));
+      entries.add(new Entry(period.getSince(), () -> entry(period)));
     }
     for (UnknownInterval unknown : history.getUnknownList()) {
-      entries.add(new Entry(unknown.getFrom(), entry(unknown)));
+      entries.add(new Entry(unknown.getFrom(), () -> entry(unknown)));
     }
     for (VacantInterval vacant : history.getVacantList()) {
-      ObjectNode json = entry("nobody", vacant.getFrom(), LeaseColumns.time(vacant.getUntil()));
+      Supplier<ObjectNode> json =
+          () -> entry("nobody", vacant.getFrom(), LeaseColumns.time(vacant.getUntil()));
       entries.add(new Entry(vacant.getFrom(), json));
     }
-    return entries.stream().sorted(Comparator.comparingLong(Entry::from)).map(Entry::json).toList();
+    entries.sort(Comparator.comparingLong(Entry::from));
+    return entries.stream().map(entry -> entry.json().get());
   }
 
   private static ObjectNode entry(HoldingPeriod period) {

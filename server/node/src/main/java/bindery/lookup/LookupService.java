@@ -41,7 +41,7 @@ public final class LookupService
     implements LookupGrpc.AsyncService, BindableService, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LookupService.class);
 
-  private static final int CALLS_MAX = 64;
+  private static final int CALLS_MAX = LookupLimits.WAITING_MAX + 32;
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(60);
   private static final Context.Key<String> CLIENT_ADDRESS = Context.keyWithDefault("address", "");
 
@@ -88,7 +88,7 @@ public final class LookupService
   @Override
   public void getLeaseHistory(
       LeaseHistoryRequest request, StreamObserver<LeaseHistoryResponse> observer) {
-    start(observer, (caller, out) -> out.accept(lookup.history(request, caller)));
+    start(observer, (caller, out) -> lookup.history(request, caller, WholeResult.ofHistory(out)));
   }
 
   @Override
@@ -114,11 +114,7 @@ public final class LookupService
       LookupException refusal =
           threads.isShutdown()
               ? LookupException.stopping()
-              : new LookupException(
-                  LookupException.Kind.BUSY,
-                  "too many lookups on this node (limit "
-                      + CALLS_MAX
-                      + "); try again, or connect to another node");
+              : LookupException.busy("too many lookups on this node (limit " + CALLS_MAX + ")");
       observer.onError(toStatus(refusal).asRuntimeException());
     }
   }

@@ -18,7 +18,17 @@ import java.util.concurrent.ExecutionException;
 
 /** Builds the result of ListRelays from a census and the nodes' last queries. */
 final class RelayReport {
+  private static final long GROUP_HEAP_BYTES = 200;
+  private static final long QUERY_HEAP_BYTES = 1_000;
+
   private RelayReport() {}
+
+  /** Estimates the heap that a census and its report need. */
+  static long heapBytes(CensusCache.Count count, int requestors) {
+    BindingCensus census = count.census();
+    int groups = census.byRelay().size() + census.byLinkAddress().size() + census.byLink().size();
+    return GROUP_HEAP_BYTES * groups + QUERY_HEAP_BYTES * requestors;
+  }
 
   /** Builds the last response. Blocks until every node has replied or failed. */
   static ListRelaysResponse build(

@@ -1,6 +1,7 @@
 package bindery.lookup;
 
 import bindery.v1.ScanProgress;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -11,8 +12,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one lookup at low priority, reports its progress, and aborts it when it is cancelled or
- * takes too long. The lookup calls {@link #onRow} on its own thread.
+ * Keeps one lookup at low priority and within the {@link LookupLimits}, reports its progress, and
+ * aborts it when it is cancelled or takes too long. The lookup calls {@link #onRow} on its own
+ * thread.
  *
  * <p>Linux ignores Java's thread priorities, so the pacer sleeps instead: while the node is busy, a
  * lookup uses at most a quarter of one CPU.
@@ -26,6 +28,7 @@ final class ScanPacer {
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);
 
   private final Clock clock;
+  private final LookupLimits limits;
   private final Duration timeout;
   private final BooleanSupplier isBusy;
   private final Runnable checkCancelled;
@@ -35,6 +38,7 @@ final class ScanPacer {
   private long lastProgressNanos;
   private long rows;
   private long rowsTotal;
+  private boolean hasLargeResult;
 
   /** Reads and waits for the monotonic time. */
   interface Clock {
@@ -59,11 +63,13 @@ final class ScanPacer {
   /** Starts the timeout. {@code checkCancelled} throws if the lookup must stop. */
   ScanPacer(
       Clock clock,
+      LookupLimits limits,
       Duration timeout,
       BooleanSupplier isBusy,
       Runnable checkCancelled,
       Consumer<ScanProgress> onProgress) {
     this.clock = clock;
+    this.limits = limits;
     this.timeout = timeout;
     this.isBusy = isBusy;
     this.checkCancelled = checkCancelled;
@@ -76,29 +82,73 @@ final class ScanPacer {
   /**
    * Waits for a permit, which the caller must release. Reports that the lookup is queued meanwhile.
    *
-   * @throws LookupException if none becomes free within {@code waitMax}
+   * @throws LookupException if too many lookups wait, or none becomes free within {@code waitMax}
    */
   void acquire(Semaphore permits, Duration waitMax) {
     try {
-      while (!permits.tryAcquire(PROGRESS_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
-        checkCancelled.run();
-        if (clock.nanos() - startNanos >= waitMax.toNanos()) {
-          throw new LookupException(
-              LookupException.Kind.BUSY,
-              "this node was busy with other scans for "
-                  + waitMax.toSeconds()
-                  + " s; try again, or connect to another node");
-        }
-        onProgress.accept(ScanProgress.newBuilder().setQueued(true).build());
+      // Without a timeout, tryAcquire would overtake the waiting lookups.
+      if (!permits.tryAcquire(0, TimeUnit.NANOSECONDS)) {
+        waitFor(permits, waitMax);
       }
     } catch (InterruptedException e) {
       throw LookupException.interrupted();
     }
   }
 
-  /** Runs the task while it holds one of the permits, or at once if {@code permits} is null. */
+  private void waitFor(Semaphore permits, Duration waitMax) throws InterruptedException {
+    if (!limits.waiting.tryAcquire()) {
+      throw LookupException.busy(
+          "too many scans or large lookups are waiting on this node (limit "
+              + LookupLimits.WAITING_MAX
+              + ")");
+    }
+    try {
+      long sinceNanos = clock.nanos();
+      while (!permits.tryAcquire(PROGRESS_INTERVAL_NANOS, TimeUnit.NANOSECONDS)) {
+        checkCancelled.run();
+        if (clock.nanos() - sinceNanos >= waitMax.toNanos()) {
+          throw LookupException.busy(
+              "this node was busy with other scans or large lookups for "
+                  + waitMax.toSeconds()
+                  + " s");
+        }
+        onProgress.accept(ScanProgress.newBuilder().setQueued(true).build());
+      }
+    } finally {
+      limits.waiting.release();
+    }
+  }
+
+  /**
+   * Waits until the lookup's result may use this much heap in total. The lookup must call {@link
+   * #releaseMemory} when it ends.
+   *
+   * @return false if the result should be truncated, because no result may be that large
+   * @throws LookupException if the node stays busy
+   */
+  @CanIgnoreReturnValue
+  boolean reserveMemory(long totalBytes) {
+    if (totalBytes > LookupLimits.SMALL_RESULT_BYTES && !hasLargeResult) {
+      acquire(limits.largeResults, QUEUE_TIMEOUT);
+      hasLargeResult = true;
+    }
+    return totalBytes <= LookupLimits.LARGE_RESULT_BYTES;
+  }
+
+  void releaseMemory() {
+    if (hasLargeResult) {
+      hasLargeResult = false;
+      limits.largeResults.release();
+    }
+  }
+
+  /**
+   * Runs the task while it holds one of the permits, or at once if {@code permits} is null. A
+   * lookup with a large result also runs it at once, because the permits' holders may wait for its
+   * memory.
+   */
   <T> T withPermit(@Nullable Semaphore permits, Supplier<T> task) {
-    if (permits == null) {
+    if (permits == null || hasLargeResult) {
       return task.get();
     }
     acquire(permits, QUEUE_TIMEOUT);

@@ -12,6 +12,10 @@ import bindery.v1.LookupSummary;
 import bindery.v1.UnknownInterval;
 import bindery.v1.VacantInterval;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -48,9 +52,19 @@ final class HttpApiTest {
     assertThatThrownBy(() -> HttpApiQuery.parseHistory(query)).hasMessageContaining(message);
   }
 
+  private static JsonNode parse(JsonReply reply) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try {
+      reply.writeTo(out);
+      return new ObjectMapper().readTree(out.toByteArray());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   private static String leasesResult(LookupSummary.Builder summary) {
     LeasesResponse found = LeasesResponse.newBuilder().setSummary(summary).build();
-    return HttpApiReplies.leases(found).get("result").asText();
+    return parse(HttpApiReplies.leases(found)).get("result").asText();
   }
 
   @Test
@@ -92,7 +106,7 @@ final class HttpApiTest {
       }
     }
 
-    JsonNode reply = HttpApiReplies.history(history.build());
+    JsonNode reply = parse(HttpApiReplies.history(history.build()));
 
     assertThat(reply.get("result").asText()).isEqualTo(result);
     assertThat(reply.get("sole_holder").asText()).isEqualTo(soleHolder);

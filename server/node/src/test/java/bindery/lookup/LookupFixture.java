@@ -32,6 +32,7 @@ final class LookupFixture implements AutoCloseable {
 
   final QueryStoreFixture store;
   final LookupContext context;
+  final LookupLimits limits = new LookupLimits();
   final LeaseLookup lookup;
   final Map<String, CompletableFuture<List<RequestorQuery>>> lastQueries = new HashMap<>();
   volatile ReadBarrier barrier;
@@ -57,7 +58,7 @@ final class LookupFixture implements AutoCloseable {
                     view, new FeederActivity(NodeReport.newBuilder().addSources(feeders).build())),
             confirmationWait,
             () -> lastQueries);
-    lookup = new LeaseLookup(context);
+    lookup = new LeaseLookup(context, limits);
   }
 
   static LookupFixture open(Path directory) {

@@ -184,7 +184,9 @@ final class MissingRelayDataTest {
           attempts.incrementAndGet();
           throw new LookupException(LookupException.Kind.TIMED_OUT, "too slow");
         };
-    var pacer = new ScanPacer(ScanPacer.Clock.SYSTEM, TIMEOUT, () -> false, () -> {}, sent -> {});
+    var pacer =
+        new ScanPacer(
+            ScanPacer.Clock.SYSTEM, new LookupLimits(), TIMEOUT, () -> false, () -> {}, sent -> {});
 
     try (var counter = new BindingCounter(fixture.context, new Semaphore(0), failing)) {
       await()

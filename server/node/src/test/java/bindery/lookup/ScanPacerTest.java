@@ -34,6 +34,7 @@ final class ScanPacerTest {
               now += nanos;
             }
           },
+          new LookupLimits(),
           Duration.ofMinutes(2),
           () -> isBusy,
           () -> {
@@ -81,6 +82,14 @@ final class ScanPacerTest {
     assertThatExceptionOfType(LookupException.class)
         .isThrownBy(() -> scan(1_000))
         .withMessageContaining("within 2 minutes");
+  }
+
+  @Test
+  void withPermit_withALargeResult_doesNotWaitForScansThatMayNeedItsMemory() {
+    pacer.reserveMemory(LookupLimits.LARGE_RESULT_BYTES);
+    isCancelled = true; // fails a wait
+
+    assertThat(pacer.withPermit(new Semaphore(0), () -> "ran")).isEqualTo("ran");
   }
 
   @Test

@@ -59,6 +59,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -75,6 +76,7 @@ public final class StoreView implements AutoCloseable {
   private final RowReader reader;
   private final AppliedIndex applied;
   private final ClusterTime time;
+  private LongPredicate timelineMemory = bytes -> true;
   private final SnapshotMetadata metadata;
   private SnapshotMetadata.@Nullable Clocks readClocks;
   private boolean closed;
@@ -490,6 +492,11 @@ public final class StoreView implements AutoCloseable {
     return HistoryCursor.open(pinned, since);
   }
 
+  /** Limits the memory of each timeline that this view reads; see {@link TimelineReader}. */
+  public void setTimelineMemory(LongPredicate memory) {
+    timelineMemory = memory;
+  }
+
   /**
    * Returns who held an address or prefix, or a lease that contains it or is inside it, between two
    * times. Blocks while it reads the records of these leases.
@@ -500,7 +507,8 @@ public final class StoreView implements AutoCloseable {
   public LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
     PinnedSnapshot snapshot = pin();
     try {
-      return new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time)
+      return new TimelineReader(
+              snapshot.reader(), sources(), reportedClocks(), time, timelineMemory)
           .read(target, from, to);
     } finally {
       snapshot.release();
@@ -513,7 +521,7 @@ public final class StoreView implements AutoCloseable {
     try {
       return new SubscriberTimelineReader(
           snapshot,
-          new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time),
+          new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time, timelineMemory),
           filter);
     } finally {
       snapshot.release();

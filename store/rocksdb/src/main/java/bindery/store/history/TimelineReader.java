@@ -31,6 +31,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class TimelineReader {
 
   private static final int RECORDS_MAX = 200_000;
   private static final long BYTES_MAX = 64 << 20;
+  private static final int PERIOD_OVERHEAD_BYTES = 1_500;
   private static final Set<LeasePeriod.Reason> REPORTED_ENDS =
       Set.of(
           LeasePeriod.Reason.RELEASED,
@@ -60,15 +62,27 @@ public final class TimelineReader {
   private final long now;
   private final long lastGapEnd;
   private final LevelRules rules;
+  private final LongPredicate memory;
   private final List<Period> periods = new ArrayList<>();
   private final List<Unknown> doubts = new ArrayList<>();
   private int recordsRead;
   private long periodBytes;
+  private long keptHeapBytes;
   private boolean isTruncated;
 
-  /** Reads from a snapshot that the caller holds, with that snapshot's sources and cluster time. */
+  /**
+   * Reads from a snapshot that the caller holds, with that snapshot's sources and cluster time.
+   *
+   * @param memory receives the estimated heap bytes of the timeline as it grows. It may block or
+   *     throw, and returns false to truncate the timeline
+   */
   public TimelineReader(
-      RowReader reader, List<Source> sources, SourceClocks clocks, ClusterTime time) {
+      RowReader reader,
+      List<Source> sources,
+      SourceClocks clocks,
+      ClusterTime time,
+      LongPredicate memory) {
+    this.memory = memory;
     this.clocks = clocks;
     this.reader = reader;
     now = time.second();
@@ -105,8 +119,12 @@ public final class TimelineReader {
           continue;
         }
         addDoubts(period);
-        if (period.since() <= to && period.until() >= first && !period.isTransient()) {
+        if (period.since() <= to
+            && period.until() >= first
+            && !period.isTransient()
+            && fits(heapBytes(period))) {
           periods.add(period);
+          keptHeapBytes += heapBytes(period);
         }
       }
       readLateUpdates(lease, first, to);
@@ -180,8 +198,9 @@ public final class TimelineReader {
     ReplayFilter replays = new ReplayFilter(this::hasObservedEnd);
     // Up to the last gap, cluster time may have been wrong, so records may be out of order.
     boolean isInOrder = lastGapEnd < from;
+    long foundHeapBytes = 0;
     try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
-      while (index.next() && hasBudget(found.size())) {
+      while (index.next() && hasBudget(found.size()) && fits(foundHeapBytes)) {
         byte[] row = record(index.key());
         for (Period period : recorded(HistoryEntry.decode(row), lease::equals)) {
           if (isInOrder && Math.min(period.since(), period.cltt()) > to) {
@@ -190,6 +209,7 @@ public final class TimelineReader {
           if (overlaps(period, from, to) && replays.accepts(period)) {
             found.add(period);
             periodBytes += row.length;
+            foundHeapBytes += heapBytes(period);
           }
         }
       }
@@ -215,6 +235,21 @@ public final class TimelineReader {
             || periods.size() + pending >= PERIODS_MAX
             || periodBytes > BYTES_MAX;
     return !isTruncated;
+  }
+
+  private boolean fits(long moreHeapBytes) {
+    boolean fits = memory.test(keptHeapBytes + moreHeapBytes);
+    isTruncated |= !fits;
+    return fits;
+  }
+
+  // Includes the period's copy in a reply, where each octet can become two hexadecimal digits.
+  private static long heapBytes(Period period) {
+    long octets =
+        period.remoteIds().stream().mapToLong(id -> id.octets().size()).sum()
+            + period.relayData().size()
+            + period.hostname().length();
+    return PERIOD_OVERHEAD_BYTES + 3 * octets;
   }
 
   private RowIterator records(KeyRange index, LeaseKey lease, long from) {
