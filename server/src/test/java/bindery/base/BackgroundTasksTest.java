@@ -55,7 +55,8 @@ final class BackgroundTasksTest {
       Set.of(
           """
           membership admission-heartbeats heartbeats disk-health metadata-repair join-marker
-          checkpoint-marker removal-check checkpoint-expiry checkpoint-install checkpoint-cleanup
+          checkpoint-marker bootstrap-guard
+          removal-check checkpoint-expiry checkpoint-install checkpoint-cleanup
           read-barrier clock-skew divergence connection-stall local-stall follower-stall partition
           bootstrap snapshot jobs
           apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub

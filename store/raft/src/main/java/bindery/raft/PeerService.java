@@ -20,6 +20,8 @@ import bindery.peer.v1.ReconfigureRequest;
 import bindery.peer.v1.ReleaseCheckpoint;
 import bindery.peer.v1.Released;
 import bindery.raft.member.MemberChangeExecutor;
+import bindery.raft.peer.BootstrapGuard;
+import bindery.raft.peer.InvitationHandler;
 import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
@@ -60,12 +62,13 @@ final class PeerService implements GrpcServices.Customizer {
   private static final long KEEPALIVE_SECONDS = 10;
 
   private final MemberAdmission admission;
+  private final BootstrapGuard bootstrapGuard;
   private final RevertDetector reverts;
   private final CheckpointProvider checkpoints;
   private final Supplier<Progress> progress;
   private final MemberClocks clocks;
   private final PeerSecurity security;
-  private final boolean isJoining;
+  private final InvitationHandler invitations;
   private final ReadIndexService readIndexes;
   private final LastQueriesExchange lastQueries = new LastQueriesExchange();
   private volatile @Nullable ProposalDispatcher proposer;
@@ -75,6 +78,7 @@ final class PeerService implements GrpcServices.Customizer {
 
   PeerService(
       MemberAdmission admission,
+      BootstrapGuard bootstrapGuard,
       RevertDetector reverts,
       CheckpointProvider checkpoints,
       Supplier<Progress> progress,
@@ -82,12 +86,13 @@ final class PeerService implements GrpcServices.Customizer {
       PeerSecurity security,
       boolean isJoining) {
     this.admission = admission;
+    this.bootstrapGuard = bootstrapGuard;
     this.reverts = reverts;
     this.checkpoints = checkpoints;
     this.progress = progress;
     this.clocks = clocks;
     this.security = security;
-    this.isJoining = isJoining;
+    invitations = new InvitationHandler(admission, security, isJoining);
     readIndexes = new ReadIndexService(admission);
   }
 
@@ -150,6 +155,8 @@ final class PeerService implements GrpcServices.Customizer {
       HelloReply.Verdict verdict = admission.verify(request.getIdentity());
       if (verdict == HelloReply.Verdict.WELCOME) {
         reverts.onHeartbeat(request.getIdentity().getNode(), request.getProgress().getStarts());
+      } else if (verdict == HelloReply.Verdict.NOT_A_MEMBER) {
+        bootstrapGuard.onHeartbeatOfNonMember(request);
       }
       PeerConnectivity current = connectivity;
       if (current != null && verdict == HelloReply.Verdict.WELCOME) {
@@ -177,9 +184,11 @@ final class PeerService implements GrpcServices.Customizer {
     private final StreamObserver<ProposeReply> replies;
     private final AtomicInteger inFlight = new AtomicInteger();
 
-    @GuardedBy("this") private boolean halfClosed;
+    @GuardedBy("this")
+    private boolean halfClosed;
 
-    @GuardedBy("this") private boolean isClosed;
+    @GuardedBy("this")
+    private boolean isClosed;
 
     ForwardedProposals(StreamObserver<ProposeReply> replies) {
       this.replies = replies;
@@ -250,7 +259,8 @@ final class PeerService implements GrpcServices.Customizer {
       }
     }
 
-    @GuardedBy("this") private void complete() {
+    @GuardedBy("this")
+    private void complete() {
       if (!isClosed) {
         isClosed = true;
         replies.onCompleted();
@@ -319,7 +329,7 @@ final class PeerService implements GrpcServices.Customizer {
   private void invite(InviteRequest request, StreamObserver<InviteReply> reply) {
     InviteReply.Builder response = InviteReply.newBuilder().setIdentity(admission.identity());
     try {
-      admission.invite(request, isJoining).ifPresent(response::setRefusal);
+      invitations.accept(request).ifPresent(response::setRefusal);
       reply.onNext(response.build());
       reply.onCompleted();
     } catch (IOException e) {

@@ -14,6 +14,7 @@ import bindery.raft.member.MemberChangeExecutor;
 import bindery.raft.member.MemberChangeRouter;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.ReplicaOptions;
+import bindery.raft.peer.BootstrapGuard;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.peer.MemberAdmission;
@@ -97,6 +98,7 @@ public final class ReplicaAssembly {
   public final Peers peers;
   final KnownMembers knownMembers;
   final MemberAdmission admission;
+  final BootstrapGuard bootstrapGuard;
   final RevertDetector reverts;
   final PeerConnectivity connectivity;
   final MemberClocks clocks;
@@ -172,6 +174,7 @@ public final class ReplicaAssembly {
     // The data directory, its disk and the shared threads.
     directory = closer.add(DataDirectory.open(identity.dataDirectory(), identity.cluster(), node));
     checkRestoredStartsAlone(directory, identity);
+    bootstrapGuard = BootstrapGuard.open(directory, identity, fatal::report);
     DiskReserve reserve = new DiskReserve(directory.path());
     reserve.allocate();
     fatal.runBeforeReport(reserve::release);
@@ -251,7 +254,14 @@ public final class ReplicaAssembly {
     PeerSecurity security = peers.security();
     PeerService service =
         new PeerService(
-            admission, reverts, checkpoints, progress, clocks, security, identity.isJoining());
+            admission,
+            bootstrapGuard,
+            reverts,
+            checkpoints,
+            progress,
+            clocks,
+            security,
+            identity.isJoining());
     lastQueries = service.lastQueries();
     ratis =
         RatisServer.create(options, directory, stateMachine, service, security, gate, appenders);
@@ -322,6 +332,12 @@ public final class ReplicaAssembly {
     Housekeeping housekeeping = new Housekeeping(this);
     events.attach(proposer, housekeeping);
     ratis.start();
+    if (ratis.members().isEmpty()) {
+      LOG.info(
+          "event=waiting_to_join this node has no data and join is true, so it waits for bindery"
+              + " member add or replace; if it is already a member, mount its disk; to create a"
+              + " new cluster, restart all its nodes without join");
+    }
     replayCommitted();
     progress.setRatis(ratis);
     disk.watchLog(ratis::oldestUnsyncedIndex);
@@ -350,7 +366,10 @@ public final class ReplicaAssembly {
     }
   }
 
-  // Other, empty members could elect one of themselves and start a separate history.
+  // Other, empty members could elect one of themselves and start a separate history. Ignoring
+  // the options would be no better: a snapshot that is restored on every node, or on one member of
+  // a
+  // running cluster, would then start several clusters that all answer.
   private static void checkRestoredStartsAlone(
       DataDirectory directory, ReplicaOptions.MemberIdentity identity) throws IOException {
     DirectoryMarker marker = directory.marker();

@@ -127,7 +127,7 @@ final class ConfigValidator {
       problems.add(
           values.origin(NodeSettings.JOIN)
               + ": join is enabled, but members lists no other node (expected the members of the"
-              + " cluster to join)");
+              + " cluster to join); for a single node, remove join");
     }
     if (members == null || node == null) {
       return;

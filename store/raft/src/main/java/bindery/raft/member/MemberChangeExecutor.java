@@ -196,7 +196,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
     }
     admission.beginJoin(joining.getName());
     try {
-      new JoinInvitation(admission, security, joining).send();
+      new JoinInvitation(admission, security, joining).send(before);
       List<Member> after = new ArrayList<>(before);
       after.add(new Member(joining.getName(), joining.getAddress(), true));
       setMembers(before, after);

@@ -2,6 +2,7 @@ package bindery.raft.peer;
 
 import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
+import bindery.model.Member;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.HelloRequest;
@@ -11,6 +12,7 @@ import bindery.peer.v1.Newcomer;
 import bindery.raft.model.MemberChangeRefusedException;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -19,10 +21,11 @@ import java.util.function.Function;
 
 /**
  * Invites a node that is waiting to join the cluster, on behalf of the leader. Each call blocks for
- * at most 10 s. Not thread-safe.
+ * at most 30 s. Not thread-safe.
  */
 public final class JoinInvitation {
   private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration CALL_TIME_MAX = Duration.ofSeconds(30);
 
   private final MemberAdmission admission;
   private final PeerSecurity security;
@@ -49,17 +52,24 @@ public final class JoinInvitation {
   /**
    * Sends the invitation, after which the node accepts log entries.
    *
+   * @param members the current members
    * @throws MemberChangeRefusedException if it does not answer, declines, or has an unexpected data
    *     directory
    * @throws IOException if its directory id cannot be recorded
    */
-  public void send() throws MemberChangeRefusedException, IOException, InterruptedException {
+  public void send(List<Member> members)
+      throws MemberChangeRefusedException, IOException, InterruptedException {
+    // A single node runs even if its stored address is wrong, because nobody calls it there.
+    boolean isAlone = members.size() == 1;
+    Duration timeout =
+        isAlone ? REPLY_TIMEOUT.plus(InvitationHandler.CHECK_TIMEOUT) : REPLY_TIMEOUT;
     InviteRequest request =
         InviteRequest.newBuilder()
             .setIdentity(admission.identity())
             .setNode(joiningMember.getName())
+            .setAddressToCheck(isAlone ? members.get(0).address() : "")
             .build();
-    InviteReply reply = invoke(client -> client.invite(request, REPLY_TIMEOUT));
+    InviteReply reply = invoke(client -> client.invite(request, timeout));
     if (!reply.getRefusal().isEmpty()) {
       throw new MemberChangeRefusedException(reply.getRefusal());
     }
@@ -74,7 +84,7 @@ public final class JoinInvitation {
   private <T> T invoke(Function<PeerClient, CompletableFuture<T>> call)
       throws MemberChangeRefusedException, InterruptedException {
     try (PeerClient client = new PeerClient(joiningMember.getAddress(), security)) {
-      return call.apply(client).get(2 * REPLY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      return call.apply(client).get(CALL_TIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
       throw new MemberChangeRefusedException(
           String.format(

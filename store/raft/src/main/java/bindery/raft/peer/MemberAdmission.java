@@ -64,7 +64,8 @@ public final class MemberAdmission implements ServerInterceptor {
   private final DirectoryGate gate;
   private final Predicate<String> isMember;
 
-  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
+  @GuardedBy("this")
+  private final Set<String> acceptedBy = new HashSet<>();
 
   private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
   private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();
@@ -93,6 +94,18 @@ public final class MemberAdmission implements ServerInterceptor {
         .setNode(marker.node())
         .setFolder(ByteString.copyFrom(marker.directoryId().toArray()))
         .build();
+  }
+
+  /** Returns a member's identity with its recorded directory id, if there is one. */
+  Optional<Identity> recordedIdentity(String member) {
+    return knownMembers
+        .directoryId(member)
+        .map(
+            id ->
+                identity().toBuilder()
+                    .setNode(member)
+                    .setFolder(ByteString.copyFrom(id.toArray()))
+                    .build());
   }
 
   /** Checks another node's identity, and records its directory id on first contact. */
@@ -148,13 +161,12 @@ public final class MemberAdmission implements ServerInterceptor {
   }
 
   /**
-   * Admits this node on the invitation of a leader that adds it.
+   * Checks whether this node may accept the invitation of a leader that adds it.
    *
    * @param isJoining whether this node was started with {@code join: true}
-   * @return the reason for a refusal, or empty if admitted
+   * @return the reason for a refusal, or empty if it may
    */
-  public synchronized Optional<String> invite(InviteRequest request, boolean isJoining)
-      throws IOException {
+  Optional<String> checkInvitation(InviteRequest request, boolean isJoining) {
     DirectoryMarker own = directory.marker();
     if (!request.getIdentity().getCluster().equals(own.cluster())) {
       return Optional.of(
@@ -170,7 +182,16 @@ public final class MemberAdmission implements ServerInterceptor {
           own.node()
               + " is not waiting to join a cluster (expected join: true in its configuration)");
     }
-    admit();
+    // Members keep join: true. Only their own leader may invite them, to repeat a failed addition.
+    Identity leader = request.getIdentity();
+    if (own.state() == DirectoryMarker.State.JOINED
+        && !recordedIdentity(leader.getNode()).equals(Optional.of(leader))) {
+      return Optional.of(
+          String.format(
+              "%s has the data of another cluster with the same name (expected an empty data"
+                  + " directory); stop it, move everything out of %s, and start it again",
+              own.node(), directory.path()));
+    }
     return Optional.empty();
   }
 
@@ -191,7 +212,7 @@ public final class MemberAdmission implements ServerInterceptor {
     }
   }
 
-  private void admit() throws IOException {
+  synchronized void admit() throws IOException {
     if (!admitted) {
       directory.updateMarker(marker -> marker.withState(DirectoryMarker.State.ADMITTED));
       admitted = true;

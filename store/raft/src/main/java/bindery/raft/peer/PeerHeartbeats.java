@@ -167,11 +167,7 @@ public final class PeerHeartbeats {
     if (client.isEmpty()) {
       return CompletableFuture.completedFuture("");
     }
-    HelloRequest request =
-        HelloRequest.newBuilder()
-            .setIdentity(admission.identity())
-            .setProgress(progress.get())
-            .build();
+    HelloRequest request = heartbeatFor(member);
     long sentNanos = System.nanoTime();
     return client
         .get()
@@ -183,6 +179,17 @@ public final class PeerHeartbeats {
               logNoReply(member, failure);
               return "";
             });
+  }
+
+  private HelloRequest heartbeatFor(String member) {
+    int voters = connectivity.connectedVoters().size() + (peers.isVoter() ? 1 : 0);
+    HelloRequest.Builder request =
+        HelloRequest.newBuilder()
+            .setIdentity(admission.identity())
+            .setProgress(progress.get())
+            .setHasQuorum(voters >= peers.majority());
+    admission.recordedIdentity(member).ifPresent(request::setRecipient);
+    return request.build();
   }
 
   // An unreachable member is routine; a TLS failure is not.

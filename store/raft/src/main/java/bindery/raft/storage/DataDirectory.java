@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
  * DATA/lock             locked while the node runs; contains its process id
  * DATA/member           the directory's owner ({@link DirectoryMarker})
  * DATA/known            the other members' directory ids ({@link KnownMembers})
+ * DATA/bootstrapped     whether the cluster began here, and was refused ({@code BootstrapGuard})
  * DATA/raft/GROUP/      the Raft log, term and vote
  * DATA/reach            the commit watermark ({@link CommitWatermarkFile})
  * DATA/store/           the RocksDB store

@@ -1,0 +1,98 @@
+package bindery.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import bindery.FreePorts;
+import bindery.model.Member;
+import bindery.raft.model.MemberChange;
+import bindery.raft.model.ReplicaOptions;
+import bindery.raft.model.ReplicaOptions.MemberIdentity;
+import bindery.raft.storage.DirectoryMarker;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests nodes whose options do not match the members that their cluster has stored. */
+final class OutdatedMembersTest {
+  @Test
+  void emptyNodeThatListsOnlyItself_isStoppedByARealMember(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+      cluster.crash("n1");
+      cluster.with(
+          options ->
+              TestCluster.asSingleNodeCluster(
+                  options, TestCluster.NAME, directory.resolve("empty")));
+      cluster.start("n1");
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n1"));
+      assertThat(cluster.failures()).doesNotContainKey("n2");
+      cluster.crash("n1");
+      cluster.crash("n2");
+      assertThatThrownBy(() -> cluster.start("n1"))
+          .hasMessageContaining("member n2 has recorded a different data directory for n1");
+    }
+  }
+
+  @Test
+  void add_singleNodeWithAnotherPort_namesTheStoredAddress(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+      String stored = cluster.members().get(0).address();
+      cluster.stop("n1");
+      Member joining = cluster.joiningMember("n2");
+      cluster.start("n2");
+      Member moved = new Member("n1", FreePorts.nextAddress());
+      Replica leader = cluster.with(options -> configure(options, moved, false)).start("n1");
+
+      assertThatThrownBy(() -> add(leader, joining))
+          .hasMessageContainingAll("n2 cannot reach n1 at " + stored, "move-a-single-node");
+      assertThat(leader.status().members()).hasSize(1);
+      assertThat(TestCluster.marker(cluster.dataDirectory("n2")).state())
+          .isEqualTo(DirectoryMarker.State.NEW);
+    }
+  }
+
+  @Test
+  void add_nodeWithTheDataOfAnotherCluster_isRefused(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2)) {
+      Member old = cluster.members().get(1);
+      cluster
+          .with(
+              options ->
+                  TestCluster.asSingleNodeCluster(
+                      options, TestCluster.NAME, options.identity().dataDirectory()))
+          .startAll();
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(
+              () ->
+                  TestCluster.marker(cluster.dataDirectory("n2")).state()
+                      == DirectoryMarker.State.JOINED);
+      cluster.stop("n2");
+      cluster.with(options -> configure(options, old, true)).start("n2");
+
+      assertThatThrownBy(() -> add(cluster.get("n1"), old))
+          .hasMessageContaining("n2 has the data of another cluster");
+    }
+  }
+
+  private static void add(Replica leader, Member member) throws Exception {
+    TestCluster.propose(leader, TestCluster.barrier());
+    leader
+        .changeMembers(new MemberChange.Add(member.name(), member.address()))
+        .get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+  }
+
+  private static ReplicaOptions configure(ReplicaOptions options, Member self, boolean isJoining) {
+    Path data = options.identity().dataDirectory();
+    return TestReplicaOptions.with(
+        options,
+        new MemberIdentity(
+            TestCluster.NAME, self.name(), data, self.address(), List.of(self), isJoining));
+  }
+}
