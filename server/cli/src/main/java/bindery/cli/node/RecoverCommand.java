@@ -139,6 +139,9 @@ public final class RecoverCommand extends BaseCommand {
     printMessage(
         "4. Start each further node with an empty data directory, a new name and join: true; then"
             + " run bindery member add and bindery member promote.");
+    printMessage(
+        "5. Once two or more members run, set join: true and list all members in every node's"
+            + " configuration. A node that starts without its disk then creates no second cluster.");
   }
 
   /** Validates a node or cluster name that was given as that option. */
