@@ -167,6 +167,7 @@ final class BadDayCluster {
       node.awaitReady();
       run("member", "promote", node.name(), "--server", first.apiAddress());
     }
+    nodes.forEach(node -> node.set("join", true).setMembers(nodes));
   }
 
   private void run(String... arguments) {
