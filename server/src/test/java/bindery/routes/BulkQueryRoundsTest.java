@@ -9,6 +9,7 @@ import bindery.cli.StubLeasequeryServer;
 import bindery.client.ClientOptions;
 import bindery.model.Duid;
 import bindery.model.HostPort;
+import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.tls.CapturedLog;
 import bindery.wire.LeaseQuery;
@@ -23,9 +24,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +109,30 @@ final class BulkQueryRoundsTest {
             "3fff:b::/56 20",
             "complete eth0,eth1,eth2");
     assertThat(round.baseTime()).hasValue(BASE_TIME);
+  }
+
+  @Test
+  void prefixes_thatAFallbackOmits_areQueriedInTurns() throws IOException, InterruptedException {
+    int count = 2 * HolderQueries.QUERIES_PER_ROUND;
+    receiver.omitted =
+        IntStream.range(0, count)
+            .mapToObj(i -> Ipv6Prefix.parse("3fff:" + i + "::/56"))
+            .collect(Collectors.toSet());
+    List<QueryKey> asked = new CopyOnWriteArrayList<>();
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> {
+          if (query.key() instanceof QueryKey.ByAddress) {
+            asked.add(query.key());
+          }
+          return List.of(reply(query));
+        };
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(answer);
+        DelegationSync delegationSync = delegationSync(server, List.of(), HOST)) {
+      assertThat(delegationSync.queryOnce()).isPresent();
+      assertThat(delegationSync.queryOnce()).isPresent();
+    }
+
+    assertThat(asked).hasSize(count).doesNotHaveDuplicates();
   }
 
   @Test
@@ -429,7 +456,8 @@ final class BulkQueryRoundsTest {
       for (int i = 0; i < 12; i++) {
         assertThat(
                 bulk.poll(
-                        Set.of(RouteSamples.link("2001:db8:a::1")), (subject, data, fallback) -> {})
+                        Set.of(RouteSamples.link("2001:db8:a::1")),
+                        (subject, data, isFromFallback) -> {})
                     .answered)
             .hasSize(1);
       }

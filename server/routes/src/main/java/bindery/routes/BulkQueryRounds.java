@@ -5,8 +5,8 @@ import bindery.client.ClientOptions;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.client.Requestor;
-import bindery.model.Duid;
 import bindery.model.HostPort;
+import bindery.model.Ipv6Prefix;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.StatusCode;
@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -45,6 +46,7 @@ final class BulkQueryRounds implements AutoCloseable {
   private final NodeDetector nodes = new NodeDetector();
   private final ServerSelector selector;
   private final RelayScope scope;
+  private final HolderQueries holders;
 
   // The last poll, if the next one may request only the changes since then.
   private Optional<Round> previous = Optional.empty();
@@ -53,11 +55,12 @@ final class BulkQueryRounds implements AutoCloseable {
   BulkQueryRounds(List<HostPort> servers, ClientOptions options, RelayScope scope) {
     selector = new ServerSelector(servers, options, nodes);
     this.scope = scope;
+    holders = new HolderQueries(scope, nodes);
   }
 
   /** Receives the bindings of a round. */
   interface BindingReceiver {
-    void accept(QuerySubject subject, ClientData data, Optional<Duid> fallback);
+    void accept(QuerySubject subject, ClientData data, boolean isFromFallback);
   }
 
   static final class Round {
@@ -83,7 +86,7 @@ final class BulkQueryRounds implements AutoCloseable {
     boolean hasFoundFallback;
 
     private final boolean hasSkippedServers;
-    private final Map<QuerySubject, Duid> byFallback = new HashMap<>();
+    private final Set<QuerySubject> byFallback = new HashSet<>();
     private final Set<HostPort> servers = new HashSet<>();
     private long bindings;
 
@@ -99,8 +102,8 @@ final class BulkQueryRounds implements AutoCloseable {
           : OptionalLong.empty();
     }
 
-    /** Returns the subjects that another server than a node answered, each with its DUID. */
-    Map<QuerySubject, Duid> answeredByFallback() {
+    /** Returns the subjects that another server than a node answered. */
+    Set<QuerySubject> answeredByFallback() {
       return byFallback;
     }
 
@@ -177,6 +180,12 @@ final class BulkQueryRounds implements AutoCloseable {
       }
     }
     return queries;
+  }
+
+  /** Asks the fallback server who holds some of these prefixes. */
+  void queryHolders(Set<Ipv6Prefix> omitted, BiConsumer<Ipv6Prefix, ClientData> receiver)
+      throws InterruptedException {
+    holders.run(selector.requestor(), omitted, receiver);
   }
 
   /** Makes the next round skip no server. */
@@ -279,7 +288,7 @@ final class BulkQueryRounds implements AutoCloseable {
     @Override
     public void clientData(LeaseQuery query, OptionalLong time, ClientData data) {
       round.bindings++;
-      receiver.accept(batch.get(query.transactionId()), data, nodes.lastFallback());
+      receiver.accept(batch.get(query.transactionId()), data, nodes.isLastFromFallback());
     }
 
     @Override
@@ -295,9 +304,8 @@ final class BulkQueryRounds implements AutoCloseable {
       if (result.outcome() == Outcome.COMPLETE || result.outcome() == Outcome.NOTHING_FOUND) {
         round.answered.put(subject, result.baseTime());
         server.ifPresent(round.servers::add);
-        Optional<Duid> fallback = nodes.lastFallback();
-        if (fallback.isPresent()) {
-          round.byFallback.put(subject, fallback.get());
+        if (nodes.isLastFromFallback()) {
+          round.byFallback.add(subject);
         } else if (!wantsBaseTime) {
           round.withoutBaseTime.add(subject);
         }

@@ -16,7 +16,9 @@ import bindery.wire.RelayHop;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,15 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
       Ipv6Address link,
       Ipv6Address peer,
       @Nullable Bytes interfaceId,
-      boolean hasOwnRelayId) {}
+      boolean hasOwnRelayId) {
+    // The sender does not count, because Kea does not store it.
+    private boolean isSameAs(Hop other) {
+      return link.equals(other.link)
+          && peer.equals(other.peer)
+          && Objects.equals(interfaceId, other.interfaceId)
+          && hasOwnRelayId == other.hasOwnRelayId;
+    }
+  }
 
   /** Extracts the location, given the relay-IDs of this host. */
   static ClientLocation of(ClientData data, List<Duid> relayIds, long now) {
@@ -89,6 +99,12 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
   private static Bytes interfaceId(DhcpOption option) {
     byte[] bytes = option.data().toArray();
     return Bytes.of(Arrays.copyOf(bytes, Math.min(bytes.length, INTERFACE_ID_SIZE_MAX)));
+  }
+
+  /** Returns whether both locations have the same relays, ports and peers. */
+  boolean hasSamePath(ClientLocation other) {
+    return hops.size() == other.hops.size()
+        && IntStream.range(0, hops.size()).allMatch(i -> hops.get(i).isSameAs(other.hops.get(i)));
   }
 
   /** Returns the innermost hop with a link-address (RFC 8415 13.1), else the innermost hop. */

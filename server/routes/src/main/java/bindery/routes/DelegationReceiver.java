@@ -1,9 +1,8 @@
 package bindery.routes;
 
-import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -22,20 +21,26 @@ interface DelegationReceiver {
   /**
    * Receives one binding of a bulk answer.
    *
-   * @param fallback the DUID of the server, unless that is a node
+   * @param isFromFallback whether another server than a node sent it
    */
-  void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback);
+  void onAnswer(QuerySubject subject, ClientData data, boolean isFromFallback);
 
   /**
    * Ends a round of bulk queries.
    *
    * @param complete the subjects for which all bindings were received
-   * @param byFallback the subjects that another server than a node answered, each with its DUID
+   * @param byFallback the subjects that another server than a node answered
    * @param unanswered the subjects whose query failed
    * @return false if the answers may have overwritten newer changes, which must be requested again
    */
   boolean endRound(
-      Set<QuerySubject> complete, Map<QuerySubject, Duid> byFallback, Set<QuerySubject> unanswered);
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered);
+
+  /** Returns the prefixes of these subjects that a fallback server has reported, but now omits. */
+  Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects);
+
+  /** Receives the binding that a fallback server has for the first address of an omitted prefix. */
+  void onHolder(Ipv6Prefix prefix, ClientData data);
 
   /**
    * Removes the routes that complete answers did not contain.

@@ -3,7 +3,6 @@ package bindery.routes;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.model.Backoff;
-import bindery.model.Duid;
 import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
 import bindery.routes.kernel.InterfaceSnapshot;
@@ -216,6 +215,9 @@ final class DelegationSync implements AutoCloseable {
     round
         .baseTime()
         .ifPresent(time -> subscriptions.rewind(round.answered.keySet(), time, !isConsistent));
+    if (round.isFull && !round.answeredByFallback().isEmpty()) {
+      bulk.queryHolders(receiver.omittedByFallback(round.answeredByFallback()), receiver::onHolder);
+    }
     Set<QuerySubject> newlyUnknown = subjects.known();
     newlyUnknown.retainAll(round.unknown.keySet());
     subjects.record(round);
@@ -243,9 +245,9 @@ final class DelegationSync implements AutoCloseable {
     }
   }
 
-  private void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
+  private void onAnswer(QuerySubject subject, ClientData data, boolean isFromFallback) {
     filter.learn(subject, data);
-    receiver.onAnswer(subject, data, fallback);
+    receiver.onAnswer(subject, data, isFromFallback);
   }
 
   private void report(Round round, boolean isFullScope) {

@@ -6,6 +6,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.routes.kernel.Expiry;
+import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
@@ -34,9 +35,11 @@ import org.jspecify.annotations.Nullable;
  * <p>A bulk answer may be older than a change that arrives during its round. So the change wins;
  * the subscription reports any later change too.
  *
- * <p>Kea's answer for a link omits the other subnets of a shared network. So such a fallback server
- * withdraws a claim that the cluster reported only if it has since reported that claim itself, or
- * if it gives the prefix, or one around it, to a client.
+ * <p>Kea's answer for a link omits the other subnets of a shared network, and the leases that Kea
+ * has lost. Kea also has no relay data for a lease that was released and granted again, so the
+ * claim has the only next hop. The silence of such a fallback server therefore withdraws no claim
+ * that the cluster reported. The server must say that the client has moved, or give the prefix, or
+ * one around it, to another client.
  */
 final class DelegationTable {
   /** The number of prefixes that are stored beyond the route limit. */
@@ -70,7 +73,7 @@ final class DelegationTable {
    *
    * @param holder a hash of the client's DUID
    * @param isFromCluster whether a node has reported the prefix for this client
-   * @param fallback the DUID of the server that reported it last; null if that was a node
+   * @param isFromFallback whether the last report came from another server than a node
    */
   private record Claim(
       QuerySubject subject,
@@ -79,12 +82,25 @@ final class DelegationTable {
       ClientLocation location,
       int round,
       boolean isFromCluster,
-      @Nullable Duid fallback,
+      boolean isFromFallback,
       boolean isAddress,
       @Nullable Claim earlier) {
     Claim withEarlier(@Nullable Claim other) {
       return new Claim(
-          subject, holder, expiry, location, round, isFromCluster, fallback, isAddress, other);
+          subject,
+          holder,
+          expiry,
+          location,
+          round,
+          isFromCluster,
+          isFromFallback,
+          isAddress,
+          other);
+    }
+
+    // A device that gets a new DUID leaves a lease with the same relay data behind.
+    boolean isOtherDevice(Claim other) {
+      return holder != other.holder && !location.hasSamePath(other.location);
     }
   }
 
@@ -141,11 +157,10 @@ final class DelegationTable {
     hasDroppedChanges = false;
   }
 
-  void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
+  void onAnswer(QuerySubject subject, ClientData data, boolean isFromFallback) {
     for (LeaseOption lease : prefixes(data)) {
       if (!isOutdated(subject, lease.key().prefix(), holder(data))) {
-        apply(
-            subject, data, lease, fallback.orElse(null), claim -> claim.subject().equals(subject));
+        apply(subject, data, lease, isFromFallback, claim -> claim.subject().equals(subject));
       }
     }
   }
@@ -166,9 +181,7 @@ final class DelegationTable {
   }
 
   boolean endRound(
-      Set<QuerySubject> complete,
-      Map<QuerySubject, Duid> byFallback,
-      Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     isInRound = false;
     changes = new HashMap<>();
     unconfirmed.removeAll(complete);
@@ -178,21 +191,50 @@ final class DelegationTable {
               (prefix, claim) ->
                   claim.round() != round
                       && complete.contains(claim.subject())
-                      && !survivesFallback(prefix, claim, byFallback.get(claim.subject())))
+                      && !(byFallback.contains(claim.subject()) && survivesFallback(prefix, claim)))
           .forEach(plan::markMissing);
     }
     return !hasDroppedChanges;
   }
 
-  private boolean survivesFallback(Ipv6Prefix prefix, Claim claim, @Nullable Duid fallback) {
+  private boolean survivesFallback(Ipv6Prefix prefix, Claim claim) {
     Claim latest = claims.getOrDefault(prefix, claim);
-    return fallback != null
-        && !fallback.equals(claim.fallback())
-        && claim.isFromCluster()
+    return claim.isFromCluster()
         && latest.holder() == claim.holder()
         && latest.round() != round
         && !lengths.anyEnclosing(
             prefix, outer -> claims.containsKey(outer) && !claims.get(outer).isFromCluster());
+  }
+
+  Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects) {
+    return claims.entrySet().stream()
+        .filter(
+            entry -> isOmitted(entry.getValue()) && subjects.contains(entry.getValue().subject()))
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  private boolean isOmitted(Claim claim) {
+    return claim.isFromFallback() && claim.round() != round;
+  }
+
+  /** Withdraws an omitted prefix if another client holds it, or if its client has moved. */
+  void onHolder(Ipv6Prefix prefix, ClientData data) {
+    Claim claim = claims.get(prefix);
+    boolean isHeld =
+        prefixes(data).stream()
+            .anyMatch(
+                lease ->
+                    lease.validLifetime() > 0 && lease.key().prefix().contains(prefix.address()));
+    if (claim == null || !isOmitted(claim) || !isHeld) {
+      return;
+    }
+    ClientLocation location = ClientLocation.of(data, relayIds, seconds.getAsInt());
+    boolean hasMoved = !location.hops().isEmpty() && !location.hasSamePath(claim.location());
+    if (hasMoved || claim.holder() != holder(data)) {
+      removeClaims(prefix);
+      plan.markMissing(prefix);
+    }
   }
 
   Set<QuerySubject> claimingSubjects() {
@@ -202,7 +244,12 @@ final class DelegationTable {
   void onChange(QuerySubject subject, ClientData data) {
     for (LeaseOption lease : prefixes(data)) {
       recordChange(subject, data, lease, lease.validLifetime() > 0);
-      apply(subject, data, lease, null, claim -> claim.subject().equals(subject));
+      apply(
+          subject,
+          data,
+          lease,
+          /* isFromFallback= */ false,
+          claim -> claim.subject().equals(subject));
     }
   }
 
@@ -222,7 +269,7 @@ final class DelegationTable {
       }
       if (owner != null) {
         recordChange(null, data, lease, isLive);
-        apply(owner, data, lease, null, claim -> true);
+        apply(owner, data, lease, /* isFromFallback= */ false, claim -> true);
         isRelevant = true;
       } else if (!isLive || isRelayed || known != null) {
         // For any other prefix, only a bulk answer can show which link it is on.
@@ -257,16 +304,15 @@ final class DelegationTable {
       QuerySubject subject,
       ClientData data,
       LeaseOption lease,
-      @Nullable Duid fallback,
+      boolean isFromFallback,
       Predicate<Claim> superseded) {
-    boolean isFromCluster = fallback == null;
     Ipv6Prefix prefix = lease.key().prefix();
     long holder = holder(data);
     Claim latest = claims.get(prefix);
     boolean isKnownToCluster =
-        isFromCluster || (latest != null && latest.isFromCluster() && latest.holder() == holder);
+        !isFromFallback || (latest != null && latest.isFromCluster() && latest.holder() == holder);
     if (lease.validLifetime() == 0) {
-      if (isKnownToCluster && !isFromCluster) {
+      if (isKnownToCluster && isFromFallback) {
         return;
       }
       Claim rest = without(latest, superseded.and(claim -> claim.holder() == holder));
@@ -314,7 +360,7 @@ final class DelegationTable {
             location,
             round,
             isKnownToCluster,
-            fallback,
+            isFromFallback,
             lease.key().kind() == LeaseKey.Kind.ADDRESS,
             rest));
   }
@@ -430,24 +476,24 @@ final class DelegationTable {
 
   /** Updates the routes from the answers to the last probes of {@link #checks}. */
   void onProbed(Set<Neighbor> answered) {
-    Map<NextHop, Set<Long>> holders = holdersAt(checks.answersElsewhere(answered));
+    Map<NextHop, List<Claim>> holders = holdersAt(checks.ambiguousAnswers(answered));
     BiPredicate<Ipv6Prefix, Neighbor> isOtherClient =
         (prefix, neighbor) ->
             holders
-                .getOrDefault(new NextHop(neighbor.address(), neighbor.port().name()), Set.of())
+                .getOrDefault(new NextHop(neighbor.address(), neighbor.port().name()), List.of())
                 .stream()
-                .anyMatch(holder -> holder != Objects.requireNonNull(claims.get(prefix)).holder());
+                .anyMatch(Objects.requireNonNull(claims.get(prefix))::isOtherDevice);
     for (Ipv6Prefix prefix : checks.record(answered, isOtherClient)) {
       updatePlan(prefix, Objects.requireNonNull(claims.get(prefix)));
     }
   }
 
   /**
-   * Returns the clients that the relay data places at the addresses of these neighbors. The results
-   * of probes do not count, or the old lease of a device with a new DUID would explain its answer.
+   * Returns the claims that the relay data places at the addresses of these neighbors. A doubtful
+   * index counts only if the link-address identifies no port.
    */
-  private Map<NextHop, Set<Long>> holdersAt(Set<Neighbor> neighbors) {
-    Map<NextHop, Set<Long>> holders = new HashMap<>();
+  private Map<NextHop, List<Claim>> holdersAt(Set<Neighbor> neighbors) {
+    Map<NextHop, List<Claim>> holders = new HashMap<>();
     if (neighbors.isEmpty()) {
       return holders;
     }
@@ -458,8 +504,7 @@ final class DelegationTable {
           if (claim.location().hops().stream().anyMatch(hop -> addresses.contains(hop.peer()))) {
             reportedNextHop(prefix, claim)
                 .ifPresent(
-                    hop ->
-                        holders.computeIfAbsent(hop, key -> new HashSet<>()).add(claim.holder()));
+                    hop -> holders.computeIfAbsent(hop, key -> new ArrayList<>()).add(claim));
           }
         });
     return holders;
@@ -470,7 +515,8 @@ final class DelegationTable {
         calculator.compute(prefix, claim.expiry(), claim.location(), seconds.getAsInt());
     if (result instanceof RouteCalculator.Undecided undecided) {
       InterfaceChooser.Unverified evidence = undecided.evidence();
-      return Optional.of(new NextHop(evidence.nextHop(), evidence.numbered().name()));
+      HostInterface port = Objects.requireNonNullElse(evidence.linkPort(), evidence.numbered());
+      return Optional.of(new NextHop(evidence.nextHop(), port.name()));
     }
     return result instanceof RouteCalculator.Routed routed
         ? Optional.of(new NextHop(routed.route().nextHop(), routed.route().device()))

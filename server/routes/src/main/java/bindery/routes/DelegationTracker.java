@@ -1,13 +1,12 @@
 package bindery.routes;
 
 import bindery.base.NextHopRule;
-import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -30,21 +29,29 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this") private final DelegationTable table;
+  @GuardedBy("this")
+  private final DelegationTable table;
 
-  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this")
+  private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this") private int recoveries;
+  @GuardedBy("this")
+  private int recoveries;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private boolean hasEndedRound;
+  @GuardedBy("this")
+  private boolean hasEndedRound;
 
-  @GuardedBy("this") private long completedNanos;
+  @GuardedBy("this")
+  private long completedNanos;
 
-  @GuardedBy("this") private long reportedNanos;
+  @GuardedBy("this")
+  private long reportedNanos;
 
-  @GuardedBy("this") private long recomputedNanos;
+  @GuardedBy("this")
+  private long recomputedNanos;
 
   /**
    * Creates a tracker that has received nothing yet.
@@ -75,19 +82,26 @@ final class DelegationTracker implements DelegationReceiver {
   }
 
   @Override
-  public synchronized void onAnswer(
-      QuerySubject subject, ClientData data, Optional<Duid> fallback) {
-    table.onAnswer(subject, data, fallback);
+  public synchronized void onAnswer(QuerySubject subject, ClientData data, boolean isFromFallback) {
+    table.onAnswer(subject, data, isFromFallback);
     onPlanChanged.run();
   }
 
   @Override
   public synchronized boolean endRound(
-      Set<QuerySubject> complete,
-      Map<QuerySubject, Duid> byFallback,
-      Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     hasEndedRound = true;
     return table.endRound(complete, byFallback, unanswered);
+  }
+
+  @Override
+  public synchronized Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects) {
+    return table.omittedByFallback(subjects);
+  }
+
+  @Override
+  public synchronized void onHolder(Ipv6Prefix prefix, ClientData data) {
+    table.onHolder(prefix, data);
   }
 
   @Override
@@ -210,7 +224,8 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this") private void logWarnings() {
+  @GuardedBy("this")
+  private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();

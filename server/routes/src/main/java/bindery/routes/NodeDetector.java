@@ -6,7 +6,6 @@ import bindery.model.Duid;
 import bindery.wire.LeaseQuery;
 import bindery.wire.ServerMessage;
 import bindery.wire.StatusCode;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NodeDetector implements PipelinePolicy {
   private @Nullable Duid clusterId;
-  private Optional<Duid> lastFallback = Optional.empty();
+  private boolean isLastFromFallback;
   private long terminations;
   private long otherReplies;
 
@@ -28,7 +27,7 @@ final class NodeDetector implements PipelinePolicy {
         query.baseTimeRequested()
             ? reply.baseTime().isPresent()
             : reply.serverId().equals(clusterId);
-    lastFallback = isFromNode ? Optional.empty() : Optional.of(reply.serverId());
+    isLastFromFallback = !isFromNode;
     if (!isFromNode) {
       return 1;
     }
@@ -41,9 +40,9 @@ final class NodeDetector implements PipelinePolicy {
     return Requestor.BATCH_MAX;
   }
 
-  /** Returns the DUID of the server that sent the last reply; empty if that is a node. */
-  Optional<Duid> lastFallback() {
-    return lastFallback;
+  /** Returns whether another server than a node sent the last reply. */
+  boolean isLastFromFallback() {
+    return isLastFromFallback;
   }
 
   /** Returns how many queries nodes have refused with QueryTerminated. */

@@ -167,7 +167,7 @@ final class PortChecks {
                   .filter(answered::contains)
                   .filter(
                       probe ->
-                          !isElsewhere(entry, probe) || !isOtherClient.test(entry.prefix, probe))
+                          !isAmbiguous(entry, probe) || !isOtherClient.test(entry.prefix, probe))
                   .map(Neighbor::port)
                   .toList());
           if (!check.choice().equals(before) || !check.doubt().equals(doubtBefore)) {
@@ -185,17 +185,19 @@ final class PortChecks {
     return changed;
   }
 
-  private static boolean isElsewhere(Entry entry, Neighbor probe) {
-    return !probe.port().equals(entry.check.evidence().numbered());
+  // An answer on the numbered port is beyond doubt only if the link-address names no other port.
+  private static boolean isAmbiguous(Entry entry, Neighbor probe) {
+    Unverified evidence = entry.check.evidence();
+    return evidence.linkPort() != null || !probe.port().equals(evidence.numbered());
   }
 
-  /** Returns the answers to the last probes that came from another port than the numbered one. */
-  Set<Neighbor> answersElsewhere(Set<Neighbor> answered) {
+  /** Returns the answers to the last probes that another client's lease could explain. */
+  Set<Neighbor> ambiguousAnswers(Set<Neighbor> answered) {
     Set<Neighbor> found = new HashSet<>();
     inFlight.forEach(
         (entry, probes) ->
             probes.stream()
-                .filter(probe -> answered.contains(probe) && isElsewhere(entry, probe))
+                .filter(probe -> answered.contains(probe) && isAmbiguous(entry, probe))
                 .forEach(found::add));
     return found;
   }

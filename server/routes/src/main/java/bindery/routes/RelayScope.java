@@ -2,10 +2,12 @@ package bindery.routes;
 
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
 import bindery.model.OptionCode;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
+import bindery.wire.QueryKey;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +48,12 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
             ? LeaseQuery.byLink(0, requestor, subject.link())
             : LeaseQuery.of(0, requestor, subject.key()))
         .requesting(wantsBaseTime ? OPTIONS : Set.of(OptionCode.LQ_RELAY_DATA));
+  }
+
+  /** Returns the query for the client that holds a prefix, on any link. */
+  LeaseQuery holderQuery(Ipv6Prefix prefix) {
+    return LeaseQuery.of(0, requestor, new QueryKey.ByAddress(prefix.address()))
+        .requesting(OPTIONS);
   }
 
   /** Returns the subscription to one subject, or to all bindings if there is none. */

@@ -8,7 +8,7 @@ import static bindery.routes.RouteSamples.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.RouteChange;
 import bindery.wire.ClientData;
@@ -16,14 +16,12 @@ import bindery.wire.LeaseOption;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests by example how answers and changes of several subjects become routes. */
 final class DelegationTableTest {
-  private static final Duid KEA = Duid.parse("000300010c01");
   private static final QuerySubject A = RouteSamples.link("2001:db8:a::1");
   private static final QuerySubject B = RouteSamples.link("2001:db8:b::1");
   private static final String P = "3fff:0:100::/56";
@@ -51,13 +49,13 @@ final class DelegationTableTest {
   private void round(QuerySubject subject, ClientData... bindings) {
     table.beginRound();
     for (ClientData data : bindings) {
-      table.onAnswer(subject, data, Optional.empty());
+      table.onAnswer(subject, data, false);
     }
     endRound(subject);
   }
 
   private void endRound(QuerySubject subject) {
-    assertThat(table.endRound(Set.of(subject), Map.of(), Set.of())).isTrue();
+    assertThat(table.endRound(Set.of(subject), Set.of(), Set.of())).isTrue();
     assertThat(relay.plan.removeMissing(device -> true)).isZero();
   }
 
@@ -76,7 +74,7 @@ final class DelegationTableTest {
     table.beginRound();
     table.onChange(A, ended(1));
     table.onChange(A, on(A, 2, Q));
-    table.onAnswer(A, on(A, 1, P), Optional.empty());
+    table.onAnswer(A, on(A, 1, P), false);
     endRound(A);
 
     assertThat(relay.routes()).containsExactly(Q + " via fe80::2 dev eth1");
@@ -88,7 +86,7 @@ final class DelegationTableTest {
     for (int i = 0; i <= DelegationTable.CHANGES_MAX; i++) {
       table.onSharedChange(Optional.empty(), direct(1, lease("3fff:%x::/48".formatted(i), 0)));
     }
-    assertThat(table.endRound(Set.of(A), Map.of(), Set.of())).isFalse();
+    assertThat(table.endRound(Set.of(A), Set.of(), Set.of())).isFalse();
   }
 
   @Test
@@ -229,7 +227,7 @@ final class DelegationTableTest {
   void claim_ofASubjectThatNoLongerAnswers_doesNotBringARouteBack() {
     round(A, on(A, 1, P));
     table.beginRound();
-    assertThat(table.endRound(Set.of(), Map.of(), Set.of(A))).isTrue();
+    assertThat(table.endRound(Set.of(), Set.of(), Set.of(A))).isTrue();
     assertThat(relay.routes()).containsExactly(ON_A);
 
     table.onChange(B, on(B, 1, P));
@@ -306,15 +304,11 @@ final class DelegationTableTest {
   }
 
   private void fallbackRound(QuerySubject subject, ClientData... bindings) {
-    fallbackRound(KEA, subject, bindings);
-  }
-
-  private void fallbackRound(Duid server, QuerySubject subject, ClientData... bindings) {
     table.beginRound();
     for (ClientData data : bindings) {
-      table.onAnswer(subject, data, Optional.of(server));
+      table.onAnswer(subject, data, true);
     }
-    assertThat(table.endRound(Set.of(subject), Map.of(subject, server), Set.of())).isTrue();
+    assertThat(table.endRound(Set.of(subject), Set.of(subject), Set.of())).isTrue();
     assertThat(relay.plan.removeMissing(device -> true)).isZero();
   }
 
@@ -332,16 +326,36 @@ final class DelegationTableTest {
     assertThat(relay.routes()).isEmpty();
   }
 
-  @Test
-  void fallback_thatOmitsWhatItReported_removesTheRoute() {
+  private List<String> routesAfterOmission(ClientData holder) {
     round(A, on(A, 1, P));
     fallbackRound(A, on(A, 1, P));
-
-    fallbackRound(Duid.parse("000300010c02"), A);
-    assertThat(relay.routes()).as("after another server's answer").containsExactly(ON_A);
-
+    assertThat(table.omittedByFallback(Set.of(A))).isEmpty();
     fallbackRound(A);
-    assertThat(relay.routes()).isEmpty();
+    assertThat(table.omittedByFallback(Set.of(A))).containsExactly(Ipv6Prefix.parse(P));
+    table.onHolder(Ipv6Prefix.parse(P), holder);
+    assertThat(relay.plan.removeMissing(device -> true)).isZero();
+    return relay.routes();
+  }
+
+  @Test
+  void fallback_thatOmitsWhatItReported_removesTheRouteOnlyForAnotherClientOrAMove() {
+    assertThat(routesAfterOmission(direct(2, lease(P, 60)))).isEmpty();
+    assertThat(routesAfterOmission(on(B, 1, P))).isEmpty();
+
+    assertThat(routesAfterOmission(on(A, 1, P))).containsExactly(ON_A);
+    assertThat(routesAfterOmission(direct(1, lease(P, 60)))).containsExactly(ON_A);
+    assertThat(routesAfterOmission(ended(2))).containsExactly(ON_A);
+    assertThat(routesAfterOmission(on(B, 2, Q))).containsExactly(ON_A);
+  }
+
+  @Test
+  void fallback_thatGrantsAReleasedPrefixAgainWithoutRelayData_keepsItsNextHop() {
+    round(A, on(A, 1, P));
+    fallbackRound(A, on(A, 1, P));
+    fallbackRound(A);
+    fallbackRound(A, direct(1, lease(P, 7_200)));
+
+    assertThat(relay.routes()).containsExactly(ON_A);
   }
 
   @Test

@@ -180,6 +180,16 @@ final class PortChecksTest {
   }
 
   @Test
+  void clients_withOneAddressAndEachOthersNumber_getTheirOwnPorts() {
+    grant(1, "c::1", 7, "fe80::1");
+    grant(2, "c::2", 6, "fe80::1");
+    probeFor(2, "near1", "near2");
+
+    assertThat(relay.routes())
+        .containsExactly(ROUTE + "near1", "3fff:2::/56 via fe80::1 dev near2");
+  }
+
+  @Test
   void client_withANewDuid_isNotHiddenByItsOldLease() {
     grant(1, "a::1", 2, "fe80::1");
     probeFor(2, "own");

@@ -1,10 +1,9 @@
 package bindery.routes;
 
-import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -14,6 +13,7 @@ import java.util.stream.Stream;
 /** Records each {@link DelegationReceiver} call as a line of text. */
 final class RecordingDelegationReceiver implements DelegationReceiver {
   final List<String> lines = new CopyOnWriteArrayList<>();
+  Set<Ipv6Prefix> omitted = Set.of();
 
   @Override
   public void retain(Set<QuerySubject> subjects) {}
@@ -24,17 +24,23 @@ final class RecordingDelegationReceiver implements DelegationReceiver {
   }
 
   @Override
-  public void onAnswer(QuerySubject subject, ClientData data, Optional<Duid> fallback) {
+  public void onAnswer(QuerySubject subject, ClientData data, boolean isFromFallback) {
     onChange(subject, data);
   }
 
   @Override
   public boolean endRound(
-      Set<QuerySubject> complete,
-      Map<QuerySubject, Duid> byFallback,
-      Set<QuerySubject> unanswered) {
+      Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     return true;
   }
+
+  @Override
+  public Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects) {
+    return omitted;
+  }
+
+  @Override
+  public void onHolder(Ipv6Prefix prefix, ClientData data) {}
 
   @Override
   public void removeMissing(Predicate<String> isCovered, boolean isFullScope) {

@@ -12,7 +12,6 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -180,11 +179,11 @@ final class RouteConvergenceTest {
         QuerySubject subject = remaining.remove();
         for (Lease lease : leases.values()) {
           if (lease.link() == SUBJECTS.indexOf(subject) % OWN_LINKS) {
-            answer.add(() -> relay.table.onAnswer(subject, lease.live(), Optional.empty()));
+            answer.add(() -> relay.table.onAnswer(subject, lease.live(), false));
           }
         }
       } else {
-        assertThat(relay.table.endRound(queried, Map.of(), Set.of())).isTrue();
+        assertThat(relay.table.endRound(queried, Set.of(), Set.of())).isTrue();
         assertThat(relay.plan.removeMissing(device -> true)).isZero();
         queried.clear();
       }
