@@ -7,43 +7,56 @@ import bindery.routes.kernel.RoutesForbiddenException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies the {@link RoutePlan} to the kernel's routing tables. Not thread-safe.
  *
- * <p>It reads the kernel's routes at startup, every minute, shortly after a rejected change, and
- * when the route count changes unexpectedly: an interface that goes down loses its routes.
+ * <p>It reads all of the kernel's routes at startup and after a failure. Other reads follow the
+ * {@link RouteReadSchedule}.
  */
 final class KernelRouteSync {
   private static final Logger LOG = LoggerFactory.getLogger(KernelRouteSync.class);
-  private static final long READ_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
-  private static final long READ_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
-
-  // If others change routes constantly, reading takes at most a twentieth of the time.
-  private static final int READ_PAUSE_FACTOR = 20;
 
   private final RoutePlan plan;
   private final KernelRoutes kernel;
+  private final KernelRouteReader reader;
+  private final RouteReadSchedule schedule;
+  private final Executor scanner;
   private final LongSupplier nanos;
   private final LineLimit warningLimit;
 
+  private @Nullable FutureTask<?> scan;
   private boolean isRead;
-  private boolean hasRefused;
   private boolean hasFailed;
-  private long readNanos;
-  private long readDurationNanos;
-  private long routeCount;
+  private long failedNanos;
   private int conflicts;
 
-  KernelRouteSync(RoutePlan plan, KernelRoutes kernel, LongSupplier nanos) {
+  /**
+   * Creates an instance that has not read the kernel's routes yet.
+   *
+   * @param scanner runs the scans for foreign routes, so that they delay no change
+   */
+  KernelRouteSync(
+      RoutePlan plan,
+      KernelRoutes kernel,
+      RouteReadSchedule schedule,
+      Executor scanner,
+      LongSupplier nanos) {
     this.plan = plan;
     this.kernel = kernel;
+    this.schedule = schedule;
+    this.scanner = scanner;
     this.nanos = nanos;
+    reader = new KernelRouteReader(plan, kernel);
     warningLimit = new LineLimit(5, Duration.ofMinutes(10), nanos);
   }
 
@@ -54,22 +67,21 @@ final class KernelRouteSync {
    * @throws RoutesForbiddenException if this process may not change routes
    */
   boolean sync() throws RoutesForbiddenException {
-    if (hasFailed && nanos.getAsLong() - readNanos < RETRY_NANOS) {
+    if (hasFailed && nanos.getAsLong() - failedNanos < RETRY_NANOS) {
       return false;
     }
     try {
-      long before = plan.changeCount();
-      boolean isReading = isReadingDue();
-      if (isReading) {
-        read();
+      if (!isRead) {
+        readAll();
       }
-      long submitted;
-      do {
-        submitted = plan.changeCount();
-        recordRefusals(kernel.change(plan::takeChanges));
-      } while (plan.changeCount() != submitted);
-      if (isReading || submitted != before) {
-        routeCount = kernel.count();
+      scanIfDue();
+      int unlisted = schedule.isListingDue() ? listOwnRoutes() : 0;
+      int lost = unlisted - applyChanges();
+      if (lost > 0) {
+        LOG.info(
+            "event=routes_lost count={} routes have disappeared from the kernel; reinstalling those"
+                + " that are still needed",
+            lost);
       }
       hasFailed = false;
       return true;
@@ -82,36 +94,88 @@ final class KernelRouteSync {
           e.getMessage());
       isRead = false; // the result of the last changes is unknown
       hasFailed = true;
-      readNanos = nanos.getAsLong();
+      failedNanos = nanos.getAsLong();
       return false;
     }
   }
 
-  private boolean isReadingDue() throws IOException {
-    long since = nanos.getAsLong() - readNanos;
-    return !isRead
-        || since >= READ_NANOS_MAX
-        || (hasRefused && since >= RETRY_NANOS)
-        || (since >= Math.max(READ_NANOS_MIN, READ_PAUSE_FACTOR * readDurationNanos)
-            && (plan.needsReread() || kernel.count() != routeCount));
+  private void readAll() throws IOException {
+    awaitScan(); // An older scan must not overwrite the result.
+    schedule.beginListing();
+    schedule.beginScan();
+    reader.readAll();
+    schedule.endScan();
+    schedule.endListing();
+    isRead = true;
+    logConflicts();
   }
 
-  private void read() throws IOException {
-    readNanos = nanos.getAsLong();
-    int before = isRead ? plan.stats().routes() : 0;
-    plan.beginReading();
-    kernel.read(plan::recordKernelRoute);
-    plan.endReading();
-    readDurationNanos = nanos.getAsLong() - readNanos;
-    isRead = true;
-    hasRefused = false;
-    int lost = before - plan.stats().routes();
-    if (lost > 0) {
-      LOG.info(
-          "event=routes_lost count={} routes have disappeared from the kernel; reinstalling those"
-              + " that are still needed",
-          lost);
+  /** Returns how many installed routes the listing lacks. */
+  private int listOwnRoutes() throws IOException {
+    int before = plan.stats().routes();
+    schedule.beginListing();
+    reader.readOwn();
+    schedule.endListing();
+    return before - plan.stats().routes();
+  }
+
+  private void scanIfDue() throws IOException {
+    if (scan == null && schedule.isScanDue()) {
+      schedule.beginScan();
+      scan =
+          new FutureTask<>(
+              () -> {
+                reader.readForeign();
+                schedule.endScan();
+                return true;
+              });
+      scanner.execute(scan);
     }
+    if (scan != null && scan.isDone()) {
+      awaitScan();
+      logConflicts();
+    }
+  }
+
+  private void awaitScan() throws IOException {
+    try {
+      if (scan != null) {
+        scan.get();
+      }
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof IOException failure) {
+        throw failure;
+      }
+      throw new IllegalStateException("the scan for foreign routes failed", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for the scan for foreign routes", e);
+    } finally {
+      scan = null;
+    }
+  }
+
+  /**
+   * Applies all changes, and returns how many of the unlisted routes the kernel still had. The
+   * kernel resumes a listing by position, so it skips routes if others are deleted meanwhile.
+   */
+  private int applyChanges() throws IOException {
+    int found = 0;
+    long submitted;
+    do {
+      submitted = plan.changeCount();
+      List<Refusal> all = kernel.change(plan::takeChanges);
+      List<Refusal> refused =
+          all.stream()
+              .filter(refusal -> !(refusal.isDuplicate() && plan.wasUnlisted(refusal.prefix())))
+              .toList();
+      found += all.size() - refused.size();
+      recordRefusals(refused);
+    } while (plan.changeCount() != submitted);
+    return found;
+  }
+
+  private void logConflicts() {
     int found = plan.stats().conflicts();
     if (found > 0 && found != conflicts) {
       LOG.warn(
@@ -128,7 +192,7 @@ final class KernelRouteSync {
     if (refused.isEmpty()) {
       return;
     }
-    hasRefused = true;
+    schedule.requestListing(RETRY_NANOS);
     refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     if (warningLimit.admits()) {
       LOG.warn(

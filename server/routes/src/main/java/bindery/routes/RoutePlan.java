@@ -4,7 +4,6 @@ import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.CompactRouteMap;
-import bindery.routes.kernel.ForeignRouteSet;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteChange;
@@ -15,9 +14,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
@@ -62,6 +59,7 @@ public final class RoutePlan {
   private static final int REFUSED = 32; // by the kernel, since its routes were last read
   private static final int ADOPTED = 64; // its next hop comes from an earlier run
   private static final int HELD = 128; // kept only because of the remove limit
+  private static final int UNLISTED = 256; // was installed, but the last listing lacks it
 
   private final int protocol;
   private final int routesMax;
@@ -69,34 +67,42 @@ public final class RoutePlan {
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
-  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
+  @GuardedBy("this")
+  private final CompactRouteMap table = new CompactRouteMap();
 
-  @GuardedBy("this") private final PrefixLengths lengths = new PrefixLengths();
+  @GuardedBy("this")
+  private final PrefixLengths lengths = new PrefixLengths();
 
-  @GuardedBy("this") private boolean hasNewClaims;
+  @GuardedBy("this")
+  private boolean hasNewClaims;
 
   // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Route> misplaced = new ArrayDeque<>();
 
-  @GuardedBy("this") private final Map<Ipv6Prefix, String> conflicts = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private ForeignRouteScan foreign = new ForeignRouteScan();
 
-  @GuardedBy("this") private int conflictCount;
+  @GuardedBy("this")
+  private boolean hasForeignRoutes;
 
-  @GuardedBy("this") private ForeignRouteSet foreign = new ForeignRouteSet();
+  @GuardedBy("this")
+  private boolean needsReread;
 
-  @GuardedBy("this") private ForeignRouteSet foreignBeingRead = foreign;
+  @GuardedBy("this")
+  private int heldBack;
 
-  @GuardedBy("this") private boolean needsReread;
+  @GuardedBy("this")
+  private long added;
 
-  @GuardedBy("this") private int heldBack;
+  @GuardedBy("this")
+  private long replaced;
 
-  @GuardedBy("this") private long added;
+  @GuardedBy("this")
+  private long removed;
 
-  @GuardedBy("this") private long replaced;
-
-  @GuardedBy("this") private long removed;
-
-  @GuardedBy("this") private long refused;
+  @GuardedBy("this")
+  private long refused;
 
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
@@ -180,14 +186,16 @@ public final class RoutePlan {
     return true;
   }
 
-  @GuardedBy("this") private void checkForeign(int row, Route route) {
-    if (foreign.contains(route)) {
+  @GuardedBy("this")
+  private void checkForeign(int row, Route route) {
+    if (foreign.routes().contains(route)) {
       table.setFlags(row, FOREIGN);
       needsReread = true;
     }
   }
 
-  @GuardedBy("this") private void claim(int row, long validLifetime) {
+  @GuardedBy("this")
+  private void claim(int row, long validLifetime) {
     int expiry = expiryOf(validLifetime);
     if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
       table.setExpiry(row, expiry);
@@ -283,7 +291,8 @@ public final class RoutePlan {
 
   // The longest match wins, so a held route inside a reported prefix would take that client's
   // traffic.
-  @GuardedBy("this") private void endShadowingRoutes(int now) {
+  @GuardedBy("this")
+  private void endShadowingRoutes(int now) {
     CompactRouteMap rows = table;
     hasNewClaims = false;
     heldBack = 0;
@@ -319,7 +328,8 @@ public final class RoutePlan {
     return devices;
   }
 
-  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
+  @GuardedBy("this")
+  private boolean isMissing(int row, Predicate<String> isCovered) {
     return !table.hasFlag(row, CLAIMED)
         && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
   }
@@ -329,36 +339,89 @@ public final class RoutePlan {
     return needsReread;
   }
 
-  /** Starts a read of the kernel's routes; pass each one to {@link #recordKernelRoute}. */
-  synchronized void beginReading() {
-    needsReread = false;
-    foreignBeingRead = new ForeignRouteSet();
-    table.clearFlagsInAllRows(INSTALLED | STALE | FOREIGN | REFUSED);
-    misplaced.clear();
-    conflicts.clear();
-    conflictCount = 0;
+  /** Returns whether the last scan found a foreign route for a delegated prefix. */
+  synchronized boolean hasForeignRoutes() {
+    return hasForeignRoutes;
   }
 
-  public synchronized void recordKernelRoute(KernelRoute kernelRoute) {
-    Route route = kernelRoute.route();
-    int row = route.prefix().length() == 0 ? -1 : table.find(route.prefix());
-    if (kernelRoute.protocol() != protocol || kernelRoute.metric() != RouteChange.METRIC) {
-      foreignBeingRead.add(route);
-      if (row >= 0 && table.table(row) == route.table()) {
-        table.setFlags(row, FOREIGN);
-        if (!table.hasSameTarget(row, route)) {
-          conflictCount++;
-          if (conflicts.size() < REPORTED_MAX) {
-            conflicts.put(
-                route.prefix(),
-                kernelRoute.hasSingleNextHop()
-                    ? "via " + route.nextHop()
-                    : "without a single next hop");
-          }
-        }
-      }
+  boolean isOwn(KernelRoute route) {
+    return route.protocol() == protocol && route.metric() == RouteChange.METRIC;
+  }
+
+  /** Returns whether the plan has a route with the same prefix and table. */
+  synchronized boolean hasPrefixOf(Route route) {
+    return findInTable(route) >= 0;
+  }
+
+  /** Returns whether the addition or deletion of one of this program's routes was not planned. */
+  synchronized boolean isUnexpected(Route route, boolean isDeleted) {
+    int row = findInTable(route);
+    boolean isInstalled = row >= 0 && table.hasFlag(row, INSTALLED);
+    return isDeleted
+        ? isInstalled
+        : !(isInstalled && table.hasSameTarget(row, route)) && isManaged.test(route);
+  }
+
+  @GuardedBy("this")
+  private int findInTable(Route route) {
+    int row = table.find(route.prefix());
+    return row >= 0 && table.table(row) == route.table() ? row : -1;
+  }
+
+  /** Starts a scan for foreign routes. The last scan stays in effect until {@link #endScan}. */
+  synchronized ForeignRouteScan beginScan() {
+    needsReread = false;
+    return new ForeignRouteScan();
+  }
+
+  /** Adds a route to the scan, unless it is one of this program's. */
+  synchronized void recordForeignRoute(ForeignRouteScan scan, KernelRoute kernelRoute) {
+    if (isOwn(kernelRoute)) {
       return;
     }
+    scan.routes().add(kernelRoute.route());
+    int row = findInTable(kernelRoute.route());
+    if (row >= 0 && !table.hasSameTarget(row, kernelRoute.route())) {
+      scan.addConflict(kernelRoute);
+    }
+    if (row >= 0 && kernelRoute.metric() == RouteChange.METRIC) {
+      // It has replaced this program's route, and a renewal must not overwrite it.
+      table.clearFlags(row, INSTALLED);
+      table.setFlags(row, FOREIGN);
+    }
+  }
+
+  synchronized void endScan(ForeignRouteScan scan) {
+    scan.routes().sort();
+    foreign = scan;
+    hasForeignRoutes = false;
+    table.clearFlagsInAllRows(FOREIGN);
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (scan.routes().contains(table.route(row))) {
+        table.setFlags(row, FOREIGN);
+        hasForeignRoutes = true;
+      }
+    }
+  }
+
+  /** Starts a listing of this program's routes. Take no changes until {@link #endListing}. */
+  synchronized void beginListing() {
+    table.clearFlagsInAllRows(REFUSED | UNLISTED);
+    misplaced.clear();
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (table.hasFlag(row, INSTALLED)) {
+        table.setFlags(row, UNLISTED);
+      }
+    }
+  }
+
+  /** Records that the kernel has a route, unless it is a foreign one. */
+  public synchronized void recordOwnRoute(KernelRoute kernelRoute) {
+    if (!isOwn(kernelRoute)) {
+      return;
+    }
+    Route route = kernelRoute.route();
+    int row = table.find(route.prefix());
     if (row >= 0 && table.table(row) != route.table()) {
       if (isManaged.test(route)) {
         misplaced.add(route);
@@ -379,13 +442,25 @@ public final class RoutePlan {
       table.setFlags(row, ADOPTED);
     } else if (!table.hasSameTarget(row, route) || expiryDiffers(expiry, table.expiry(row))) {
       table.setFlags(row, STALE);
+    } else {
+      table.clearFlags(row, STALE);
     }
     table.setFlags(row, INSTALLED);
+    table.clearFlags(row, UNLISTED);
   }
 
-  synchronized void endReading() {
-    foreignBeingRead.sort();
-    foreign = foreignBeingRead;
+  synchronized void endListing() {
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (table.hasFlag(row, UNLISTED)) {
+        table.clearFlags(row, INSTALLED);
+      }
+    }
+  }
+
+  /** Returns whether a route was added again, unchanged, because the last listing lacked it. */
+  synchronized boolean wasUnlisted(Ipv6Prefix prefix) {
+    int row = table.find(prefix);
+    return row >= 0 && table.hasFlag(row, UNLISTED);
   }
 
   private boolean expiryDiffers(int actual, int wanted) {
@@ -426,13 +501,16 @@ public final class RoutePlan {
               : !table.hasFlag(row, FOREIGN))) {
         changes.add(change(row, now));
         table.setFlags(row, INSTALLED);
-        table.clearFlags(row, STALE);
+        if (table.hasFlag(row, STALE)) {
+          table.clearFlags(row, STALE | UNLISTED);
+        }
       }
     }
     return changes;
   }
 
-  @GuardedBy("this") private RouteChange change(int row, int now) {
+  @GuardedBy("this")
+  private RouteChange change(int row, int now) {
     boolean isInstalled = table.hasFlag(row, INSTALLED);
     if (isInstalled) {
       replaced++;
@@ -446,9 +524,8 @@ public final class RoutePlan {
   }
 
   /**
-   * Records that the kernel refused a change. It is retried after the next read of the kernel's
-   * routes, which reveals any conflict. After a refused replacement, the kernel still has the old
-   * route, which must be removed when the lease ends.
+   * Records that the kernel refused a change. It is retried after the next listing. After a refused
+   * replacement, the kernel still has the old route, which must be removed when the lease ends.
    */
   synchronized void markRefused(RouteChange.Kind kind, Ipv6Prefix prefix) {
     refused++;
@@ -464,9 +541,7 @@ public final class RoutePlan {
 
   /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */
   synchronized List<String> conflicts() {
-    return conflicts.entrySet().stream()
-        .map(entry -> entry.getKey() + " " + entry.getValue())
-        .toList();
+    return foreign.describeConflicts();
   }
 
   public synchronized long changeCount() {
@@ -483,7 +558,7 @@ public final class RoutePlan {
     return new Stats(
         installed,
         table.size(),
-        conflictCount,
+        foreign.conflictCount(),
         failing,
         heldBack,
         added,

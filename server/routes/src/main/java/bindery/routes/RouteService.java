@@ -13,6 +13,7 @@ import bindery.routes.kernel.IpCommand;
 import bindery.routes.kernel.IpRoutes;
 import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.NeighborProbe;
+import bindery.routes.kernel.RouteMonitor;
 import bindery.routes.kernel.RoutesForbiddenException;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -33,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * Maintains a Linux relay's kernel routes to the prefixes that are delegated behind it. The routes
  * stay in place however the service stops, and the next run adopts them.
  *
- * <p>One thread queries the servers, one probes next hops, each subscription has a thread, and the
- * calling thread watches the interfaces and updates the kernel.
+ * <p>One thread queries the servers, one probes next hops, one follows the kernel's notifications,
+ * and each subscription and each scan for foreign routes has a thread. The calling thread watches
+ * the interfaces and updates the kernel.
  */
 public final class RouteService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RouteService.class);
@@ -50,6 +52,8 @@ public final class RouteService implements AutoCloseable {
   private final DelegationTracker delegations;
   private final NextHopProber prober;
   private final KernelRoutes kernel;
+  private final KernelRouteSync kernelSync;
+  private final RouteReadSchedule readSchedule;
   private final Semaphore changed = new Semaphore(0);
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private volatile boolean isKernelFailing;
@@ -73,6 +77,11 @@ public final class RouteService implements AutoCloseable {
             options.removeLimitPermille(),
             calculator::isInManagedTable,
             seconds);
+    readSchedule = new RouteReadSchedule(plan, nanos);
+    DaemonThreads scanThreads = new DaemonThreads("route-scan");
+    kernelSync =
+        new KernelRouteSync(
+            plan, kernel, readSchedule, scan -> scanThreads.newThread(scan).start(), nanos);
     delegations =
         new DelegationTracker(
             plan,
@@ -100,8 +109,9 @@ public final class RouteService implements AutoCloseable {
     var unused = interfaces.refresh();
     Optional<PageServer> httpServer =
         options.http().isEmpty() ? Optional.empty() : Optional.of(listen(options.http().get()));
-    try {
-      maintain(new KernelRouteSync(plan, kernel, System::nanoTime));
+    try (RouteMonitor monitor = new RouteMonitor(IpCommand.DEFAULT, readSchedule)) {
+      monitor.start();
+      maintain();
     } catch (CompletionException e) {
       throw new IllegalStateException("a thread of the route service failed", e.getCause());
     } finally {
@@ -109,8 +119,7 @@ public final class RouteService implements AutoCloseable {
     }
   }
 
-  private void maintain(KernelRouteSync kernelSync)
-      throws RoutesForbiddenException, InterruptedException {
+  private void maintain() throws RoutesForbiddenException, InterruptedException {
     // Adopt the kernel's routes before the first answer arrives.
     var unused = kernelSync.sync();
     LOG.info(
@@ -252,9 +261,7 @@ public final class RouteService implements AutoCloseable {
    */
   public Optional<QueryResult> print(PrintWriter out) throws IOException, InterruptedException {
     var unused = interfaces.refresh();
-    plan.beginReading();
-    kernel.read(plan::recordKernelRoute);
-    plan.endReading();
+    new KernelRouteReader(plan, kernel).readAll();
     BulkQueryRounds.Round round =
         delegationSync
             .queryOnce()

@@ -111,7 +111,7 @@ final class DelegationTableTest {
 
     assertThat(relay.routes()).containsExactly(ON_A);
     assertThat(relay.kernel.lines)
-        .endsWith("route replace " + ON_A + " proto 154 metric 2048 expires 7200");
+        .endsWith("route replace " + ON_A + " proto 154 metric 2048 expires 7200 onlink");
     assertThat(table.takeUnreported()).singleElement().asString().startsWith(Q + " (no next hop");
     table.onChange(A, on(A, 1, Q));
     assertThat(table.skippedCount()).isZero();

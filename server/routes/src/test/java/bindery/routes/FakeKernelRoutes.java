@@ -6,11 +6,14 @@ import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteChange;
+import bindery.routes.kernel.RouteMonitor;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -34,7 +37,14 @@ public final class FakeKernelRoutes implements KernelRoutes {
   /** The prefixes whose changes are refused, with the error message. */
   final Map<Ipv6Prefix, String> errorsByPrefix = new HashMap<>();
 
+  /** The prefixes that a listing skips, as in a table that changes meanwhile. */
+  final Set<Ipv6Prefix> skipped = new HashSet<>();
+
+  final List<RouteMonitor.Listener> listeners = new ArrayList<>();
+
+  Runnable duringRead = () -> {};
   int readCount;
+  int ownReadCount;
   boolean isBroken;
 
   public static Route route(String text) {
@@ -46,13 +56,12 @@ public final class FakeKernelRoutes implements KernelRoutes {
   /** Installs a route directly. */
   void put(String route, int protocol, long metric, long expires) {
     KernelRoute kernelRoute = new KernelRoute(route(route), protocol, metric, expires);
-    routes.put(
-        new Key(kernelRoute.route().prefix(), metric, kernelRoute.route().table()), kernelRoute);
+    store(new Key(kernelRoute.route().prefix(), metric, kernelRoute.route().table()), kernelRoute);
   }
 
   /** Removes all routes, as a reboot does. */
   void clear() {
-    routes.clear();
+    List.copyOf(routes.keySet()).forEach(this::delete);
   }
 
   List<String> routesOf(int protocol) {
@@ -66,10 +75,21 @@ public final class FakeKernelRoutes implements KernelRoutes {
   @Override
   public void read(Consumer<KernelRoute> receiver) throws IOException {
     readCount++;
+    list().forEach(receiver);
+  }
+
+  @Override
+  public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
+    ownReadCount++;
+    list().stream().filter(route -> route.protocol() == PROTOCOL).forEach(receiver);
+  }
+
+  private List<KernelRoute> list() throws IOException {
+    duringRead.run();
     if (isBroken) {
       throw new IOException("broken");
     }
-    List.copyOf(routes.values()).forEach(receiver);
+    return routes.values().stream().filter(one -> !skipped.contains(one.route().prefix())).toList();
   }
 
   @Override
@@ -83,11 +103,11 @@ public final class FakeKernelRoutes implements KernelRoutes {
         if (errorsByPrefix.containsKey(prefix)) {
           refusals.add(new Refusal(change.kind(), prefix, errorsByPrefix.get(prefix)));
         } else if (change.kind() == RouteChange.Kind.REMOVE) {
-          routes.remove(key);
+          delete(key);
         } else if (change.kind() == RouteChange.Kind.ADD && routes.containsKey(key)) {
           refusals.add(new Refusal(change.kind(), prefix, "File exists"));
         } else {
-          routes.put(
+          store(
               key, new KernelRoute(change.route(), PROTOCOL, RouteChange.METRIC, change.expires()));
         }
       }
@@ -98,8 +118,15 @@ public final class FakeKernelRoutes implements KernelRoutes {
     return refusals;
   }
 
-  @Override
-  public long count() {
-    return routes.size();
+  private void store(Key key, KernelRoute route) {
+    routes.put(key, route);
+    listeners.forEach(listener -> listener.onRoute(route, false));
+  }
+
+  private void delete(Key key) {
+    KernelRoute route = routes.remove(key);
+    if (route != null) {
+      listeners.forEach(listener -> listener.onRoute(route, true));
+    }
   }
 }

@@ -9,10 +9,13 @@ import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.RouteChange;
 import bindery.routes.kernel.RoutesForbiddenException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests when the kernel's routes are read, and how failures are retried. */
@@ -30,7 +33,28 @@ final class KernelRouteSyncTest {
           100,
           route -> true,
           () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos));
-  private final KernelRouteSync kernelSync = new KernelRouteSync(plan, kernel, () -> nanos);
+  private final RouteReadSchedule schedule = new RouteReadSchedule(plan, () -> nanos);
+  private Executor scanner = Runnable::run;
+  private final KernelRouteSync kernelSync =
+      new KernelRouteSync(plan, kernel, schedule, scan -> scanner.execute(scan), () -> nanos);
+
+  @BeforeEach
+  void monitorKernel() {
+    kernel.listeners.add(schedule);
+  }
+
+  private void putForeign(String route) {
+    kernel.put(route, FakeKernelRoutes.BOOT, 1_024, KernelRoute.NEVER);
+  }
+
+  private void installOne() throws IOException {
+    plan.put(route(ONE), 7_200);
+    kernelSync.sync();
+  }
+
+  private void assertHasOnlyOne() {
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
+  }
 
   private boolean syncAfter(long seconds) throws IOException {
     nanos += TimeUnit.SECONDS.toNanos(seconds);
@@ -38,11 +62,124 @@ final class KernelRouteSyncTest {
   }
 
   @Test
-  void sync_whenIdle_readsKernelEveryMinute() throws IOException {
-    for (int second = 0; second <= 120; second++) {
+  void sync_whenIdle_listsOnlyItsOwnRoutesEveryFiveMinutes() throws IOException {
+    for (int second = 0; second <= 600; second++) {
       assertThat(syncAfter(second == 0 ? 0 : 1)).isTrue();
     }
-    assertThat(kernel.readCount).isEqualTo(3);
+    assertThat(kernel.readCount).isEqualTo(1);
+    assertThat(kernel.ownReadCount).isEqualTo(2);
+  }
+
+  @Test
+  void route_lostBesideALargeChangingTable_returnsWithoutAScan() throws IOException {
+    kernel.duringRead = () -> nanos += TimeUnit.SECONDS.toNanos(5);
+    installOne();
+    for (int second = 0; second < 200; second++) {
+      putForeign(TWO);
+      syncAfter(1);
+    }
+    kernel.clear();
+    syncAfter(1);
+
+    assertHasOnlyOne();
+    assertThat(kernel.readCount).isEqualTo(1);
+    assertThat(kernel.ownReadCount).isEqualTo(1);
+  }
+
+  @Test
+  void route_lostDuringAScan_returnsBeforeItEnds() throws IOException {
+    List<Runnable> scans = new ArrayList<>();
+    scanner = scans::add;
+    installOne();
+    putForeign(TWO);
+    syncAfter(1);
+    kernel.clear();
+    syncAfter(1);
+
+    assertThat(scans).hasSize(1);
+    assertHasOnlyOne();
+  }
+
+  @Test
+  void route_lostWithoutItsNotification_returns() throws IOException {
+    installOne();
+    kernel.listeners.clear();
+    kernel.clear();
+    schedule.onInterfaceChange();
+    syncAfter(1);
+    assertHasOnlyOne();
+
+    kernel.clear();
+    schedule.onMissedEvents();
+    syncAfter(3);
+    assertHasOnlyOne();
+  }
+
+  @Test
+  void route_changedByAnotherProgram_isCorrected() throws IOException {
+    installOne();
+    kernel.put(MOVED, FakeKernelRoutes.PROTOCOL, RouteChange.METRIC, 7_200);
+    syncAfter(1);
+
+    assertHasOnlyOne();
+  }
+
+  @Test
+  void route_thatAListingSkips_isNotFailing_andEndsWithItsLease() throws IOException {
+    installOne();
+    kernel.skipped.add(route(ONE).prefix());
+    syncAfter(300);
+    assertThat(kernel.lines).hasSize(2);
+    assertThat(plan.stats().failing()).isZero();
+
+    plan.remove(route(ONE).prefix());
+    syncAfter(1);
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).isEmpty();
+  }
+
+  @Test
+  void listings_whileInterfacesKeepChanging_takeAboutATwentiethOfTheTime() throws IOException {
+    kernel.duringRead = () -> nanos += TimeUnit.SECONDS.toNanos(1);
+    while (nanos < TimeUnit.HOURS.toNanos(1)) {
+      schedule.onInterfaceChange();
+      syncAfter(1);
+    }
+
+    assertThat(kernel.ownReadCount).isBetween(180, 200);
+  }
+
+  @Test
+  void foreignRoute_thatIsDeleted_makesWayWithinSeconds() throws IOException {
+    kernel.duringRead = () -> nanos += TimeUnit.MILLISECONDS.toNanos(50);
+    putForeign(MOVED);
+    installOne();
+    assertThat(kernel.lines).isEmpty();
+    kernel.clear();
+    syncAfter(1);
+
+    assertHasOnlyOne();
+    assertThat(plan.stats().conflicts()).isZero();
+  }
+
+  @Test
+  void foreignRoute_withTheSameMetric_isNotOverwrittenByARenewal() throws IOException {
+    installOne();
+    kernel.put(MOVED, FakeKernelRoutes.BOOT, RouteChange.METRIC, KernelRoute.NEVER);
+    plan.put(route(ONE), 9_000);
+    syncAfter(1);
+
+    assertThat(kernel.routesOf(FakeKernelRoutes.BOOT)).containsExactly(MOVED);
+  }
+
+  @Test
+  void conflict_endsWithItsLease() throws IOException {
+    putForeign(MOVED);
+    installOne();
+    plan.remove(route(ONE).prefix());
+    syncAfter(1);
+    syncAfter(59);
+
+    assertThat(plan.stats().conflicts()).isZero();
   }
 
   @Test
@@ -53,6 +190,7 @@ final class KernelRouteSyncTest {
     syncAfter(10);
 
     assertThat(kernel.readCount).isEqualTo(1);
+    assertThat(kernel.ownReadCount).isZero();
     assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
   }
 
@@ -151,7 +289,8 @@ final class KernelRouteSyncTest {
 
   @Test
   void sync_withoutPermission_throws() {
-    KernelRouteSync forbidden = new KernelRouteSync(plan, new ForbiddenKernel(kernel), () -> nanos);
+    KernelRouteSync forbidden =
+        new KernelRouteSync(plan, new ForbiddenKernel(kernel), schedule, scanner, () -> nanos);
     plan.put(route(ONE), 7_200);
 
     assertThatThrownBy(forbidden::sync)
@@ -171,8 +310,8 @@ final class KernelRouteSyncTest {
     }
 
     @Override
-    public long count() {
-      return kernel.count();
+    public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
+      kernel.readOwn(receiver);
     }
   }
 }

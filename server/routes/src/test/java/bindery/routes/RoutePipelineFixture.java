@@ -32,9 +32,7 @@ final class RoutePipelineFixture {
 
   /** Reads the kernel's routes, as the service does at startup. */
   void read() throws IOException {
-    plan.beginReading();
-    kernel.read(plan::recordKernelRoute);
-    plan.endReading();
+    new KernelRouteReader(plan, kernel).readAll();
   }
 
   /** Applies the plan, and returns the kernel's routes. */

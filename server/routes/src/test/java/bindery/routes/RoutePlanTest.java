@@ -39,9 +39,7 @@ final class RoutePlanTest {
   }
 
   private void read() throws IOException {
-    plan.beginReading();
-    kernel.read(plan::recordKernelRoute);
-    plan.endReading();
+    new KernelRouteReader(plan, kernel).readAll();
   }
 
   /** Applies the pending changes and returns them. */
@@ -73,8 +71,8 @@ final class RoutePlanTest {
 
     assertThat(changes())
         .containsExactlyInAnyOrder(
-            "route add " + ONE + " proto 154 metric 2048 expires 7200",
-            "route add " + TWO + " proto 154 metric 2048");
+            "route add " + ONE + " proto 154 metric 2048 expires 7200 onlink",
+            "route add " + TWO + " proto 154 metric 2048 onlink");
     assertThat(changes()).isEmpty();
   }
 
@@ -88,7 +86,7 @@ final class RoutePlanTest {
     assertThat(changes()).isEmpty();
     report(7_200, ONE);
     assertThat(changes())
-        .containsExactly("route replace " + ONE + " proto 154 metric 2048 expires 7200");
+        .containsExactly("route replace " + ONE + " proto 154 metric 2048 expires 7200 onlink");
   }
 
   @Test
@@ -216,7 +214,7 @@ final class RoutePlanTest {
 
     assertThat(changes())
         .containsExactlyInAnyOrder(
-            "route replace 3fff:0:200::/56 via fe80::9 dev eth1 proto 154 metric 2048 expires 500",
+            "route replace 3fff:0:200::/56 via fe80::9 dev eth1 proto 154 metric 2048 expires 500 onlink",
             "route del 3fff:0:300::/56 proto 154 metric 2048");
   }
 
@@ -243,8 +241,8 @@ final class RoutePlanTest {
 
     assertThat(changes())
         .containsExactlyInAnyOrder(
-            "route add " + ONE + " proto 154 metric 2048 expires 7000",
-            "route add " + TWO + " proto 154 metric 2048 expires 7000");
+            "route add " + ONE + " proto 154 metric 2048 expires 7000 onlink",
+            "route add " + TWO + " proto 154 metric 2048 expires 7000 onlink");
   }
 
   @Test
@@ -257,7 +255,7 @@ final class RoutePlanTest {
     read();
 
     assertThat(changes())
-        .containsExactly("route add " + OTHER + " proto 154 metric 2048 expires 7200");
+        .containsExactly("route add " + OTHER + " proto 154 metric 2048 expires 7200 onlink");
     assertThat(plan.stats().conflicts()).isEqualTo(1);
     assertThat(plan.conflicts()).containsExactly("3fff:0:100::/56 via fe80::7");
     reportFullAnswer(7_200);
@@ -281,7 +279,7 @@ final class RoutePlanTest {
     report(7_200, ONE, TWO);
 
     assertThat(changes())
-        .containsExactly("route add " + TWO + " proto 154 metric 2048 expires 7200");
+        .containsExactly("route add " + TWO + " proto 154 metric 2048 expires 7200 onlink");
     assertThat(plan.needsReread()).isTrue();
     read();
     assertThat(plan.conflicts()).hasSize(1);
@@ -321,7 +319,7 @@ final class RoutePlanTest {
     assertThat(changes())
         .containsExactly(
             "route del 3fff:0:100::/56 proto 154 metric 2048",
-            "route add " + ONE + " table 10 proto 154 metric 2048 expires 500");
+            "route add " + ONE + " table 10 proto 154 metric 2048 expires 500 onlink");
     reportFullAnswer(500);
     assertThat(changes())
         .containsExactly("route del 3fff:0:100::/56 table 10 proto 154 metric 2048");
@@ -368,8 +366,8 @@ final class RoutePlanTest {
             FakeKernelRoutes.PROTOCOL,
             RouteChange.METRIC,
             KernelRoute.NEVER);
-    plan.beginReading();
-    plan.recordKernelRoute(kernelRoute);
+    plan.beginListing();
+    plan.recordOwnRoute(kernelRoute);
     reportFullAnswer(7_200);
 
     assertThat(changes()).isEmpty();

@@ -60,7 +60,7 @@ final class RoutesCommandTest {
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.lines())
         .containsExactly(
-            "route add 3fff:0:100::/56 via fe80::1 dev eth1 proto 77 metric 2048 expires 7200");
+            "route add 3fff:0:100::/56 via fe80::1 dev eth1 proto 77 metric 2048 expires 7200 onlink");
   }
 
   @Test

@@ -215,7 +215,7 @@ public final class CompactRouteMap {
     expiries[row] = expiry;
   }
 
-  /** Returns whether the row has any of these flags, 1..255. */
+  /** Returns whether the row has any of these flags, which may use the lowest 24 bits. */
   public boolean hasFlag(int row, int flags) {
     return (attributes[row] & (flags << FLAG_SHIFT)) != 0;
   }

@@ -28,7 +28,7 @@ public record DryRunRoutes(
   }
 
   @Override
-  public long count() throws IOException {
-    return kernel.count();
+  public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
+    kernel.readOwn(receiver);
   }
 }

@@ -29,6 +29,10 @@ public record IpCommand(List<String> commandPrefix) {
   // Java reports ENOENT as "error=2", or since version 25 as "error: 2".
   private static final Pattern NOT_FOUND = Pattern.compile("error(=|: )2\\b");
 
+  // The shell closes its own output, so that the reader notices when the command exits.
+  private static final String UNTIL_INPUT_CLOSES =
+      "\"$@\" & exec >&- 2>&-; trap : INT TERM HUP; read -r line; kill $!; wait";
+
   private static final JsonFactory JSON =
       JsonFactory.builder()
           .enable(JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS)
@@ -73,6 +77,17 @@ public record IpCommand(List<String> commandPrefix) {
       throw new IOException(
           "cannot run the ip command: " + e.getMessage() + " (expected " + expected + ")", e);
     }
+  }
+
+  /**
+   * Starts a process without a time limit, and merges its standard error into its output. A shell
+   * stops it when its standard input closes, so it also ends if this JVM is killed.
+   */
+  Process startUntilInputCloses(String... arguments) throws IOException {
+    List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", UNTIL_INPUT_CLOSES, "sh"));
+    command.addAll(commandPrefix);
+    command.addAll(List.of(arguments));
+    return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
   /** Reads standard error on another thread, so that the process cannot block on it. */

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
  * absent if a route has none or several.
  */
 final class IpRouteParser {
-  private static final int BOOT = 3;
-  private static final String DEFAULT = "default";
+  static final int BOOT = 3;
+  static final String DEFAULT = "default";
 
   private IpRouteParser() {}
 
@@ -92,7 +92,7 @@ final class IpRouteParser {
   }
 
   // A host route is printed without a length, and the default route without a prefix.
-  private static Ipv6Prefix parsePrefix(String text) {
+  static Ipv6Prefix parsePrefix(String text) {
     if (text.equals(DEFAULT)) {
       return new Ipv6Prefix(Ipv6Address.UNSPECIFIED, 0);
     }

@@ -5,8 +5,6 @@ import bindery.model.LineLimit;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,16 +21,14 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Java cannot use netlink without native code, and every Linux relay has iproute2. The process
  * starts while the answer is still arriving. In return, a single change takes a few milliseconds,
- * and detecting foreign changes requires parsing all routes as JSON.
+ * and finding foreign routes requires parsing all routes as JSON.
  */
 public final class IpRoutes implements KernelRoutes {
   static final int LINES_MAX = 50_000;
 
   private static final int CHUNK = 1_024;
   private static final Logger LOG = LoggerFactory.getLogger(IpRoutes.class);
-  private static final Path STATISTICS = Path.of("/proc/net/rt6_stats");
-  private static final int ROUTE_COUNT_FIELD =
-      3; // index of the route count; all fields are hexadecimal
+  private static final String LIST_ALL = "-N -j -6 route show table all";
   // the error for removing an absent route
   private static final String NO_SUCH_ROUTE = "No such process";
   private static final String FORBIDDEN = "Operation not permitted";
@@ -50,16 +46,23 @@ public final class IpRoutes implements KernelRoutes {
 
   @Override
   public void read(Consumer<KernelRoute> receiver) throws IOException {
+    list(LIST_ALL, receiver);
+  }
+
+  @Override
+  public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
+    // The output omits the field that ip has filtered by.
+    list(
+        LIST_ALL + " proto " + protocol,
+        own ->
+            receiver.accept(new KernelRoute(own.route(), protocol, own.metric(), own.expires())));
+  }
+
+  private void list(String arguments, Consumer<KernelRoute> receiver) throws IOException {
     ip.list(
         "routes",
         in -> IpRouteParser.read(in, receiver, this::logSkipped),
-        "-N",
-        "-j",
-        "-6",
-        "route",
-        "show",
-        "table",
-        "all");
+        arguments.split(" ", -1));
   }
 
   private void logSkipped(String reason) {
@@ -122,15 +125,5 @@ public final class IpRoutes implements KernelRoutes {
       throw new RoutesForbiddenException();
     }
     return refusals;
-  }
-
-  @Override
-  public long count() throws IOException {
-    try {
-      return Long.parseLong(
-          Files.readString(STATISTICS).strip().split(" ", -1)[ROUTE_COUNT_FIELD], 16);
-    } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw new IOException("cannot parse the route count in " + STATISTICS, e);
-    }
   }
 }

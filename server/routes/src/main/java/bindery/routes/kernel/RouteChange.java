@@ -28,7 +28,12 @@ public record RouteChange(Kind kind, Route route, long expires) {
 
   /**
    * Returns a line for {@code ip -6 -batch}: {@code route add 3fff:0:100::/56 via fe80::1 dev eth1
-   * proto 154 metric 2048 expires 7265}.
+   * proto 154 metric 2048 expires 7265 onlink}.
+   *
+   * <p>A link-local next hop gets {@code onlink}. Without it, BIRD rejects the route while the
+   * port's own link-local address is missing or tentative, and looks again only at its next scan. A
+   * global next hop does not get it, because the kernel may then refuse the route if ports share a
+   * network.
    *
    * @param protocol the routing protocol number of this program's routes; other routes are never
    *     removed
@@ -46,6 +51,7 @@ public record RouteChange(Kind kind, Route route, long expires) {
         + protocol
         + " metric "
         + METRIC
-        + (kind == Kind.REMOVE || expires == KernelRoute.NEVER ? "" : " expires " + expires);
+        + (kind == Kind.REMOVE || expires == KernelRoute.NEVER ? "" : " expires " + expires)
+        + (kind != Kind.REMOVE && RouteRules.isLinkLocal(route.nextHop()) ? " onlink" : "");
   }
 }

@@ -150,7 +150,7 @@ final class IpRoutesTest {
   @Test
   void change_removingAbsentRoute_isNotRefused() throws IOException {
     RoutePlan plan = plan();
-    plan.recordKernelRoute(new KernelRoute(route(ONE), 154, RouteChange.METRIC, 0));
+    plan.recordOwnRoute(new KernelRoute(route(ONE), 154, RouteChange.METRIC, 0));
     IpRoutes ip =
         shell(
             "cat >/dev/null; printf 'RTNETLINK answers: No such process\\nCommand failed -:1\\n'"
@@ -237,8 +237,12 @@ final class IpRoutesTest {
   }
 
   @Test
-  void count_onThisHost_isReadable() throws IOException {
-    assertThat(new IpRoutes(IpCommand.DEFAULT, 154, RouteSamples::host).count()).isNotNegative();
+  void readOwn_filtersByProtocol_andRestoresThatField() throws IOException {
+    List<KernelRoute> routes = new ArrayList<>();
+    shell("case $* in *'table all proto 154') echo '[{\"dst\":\"3fff::/56\"}]'; esac")
+        .readOwn(routes::add);
+
+    assertThat(routes).extracting(KernelRoute::protocol).containsExactly(154);
   }
 
   @Test
