@@ -14,7 +14,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -155,7 +154,7 @@ final class UnchangedFilterTest {
 
   @Test
   void belowTheLevel_everyExchangeIsSent() {
-    try (Session older = new Session(directory.resolve("older"), LevelRules.LEVEL_OF_MARKS - 1)) {
+    try (Session older = new Session(directory.resolve("older"), 4)) {
       importAll(older);
       importAll(older);
     }

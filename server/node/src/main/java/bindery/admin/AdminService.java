@@ -209,7 +209,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements AutoC
             Status.FAILED_PRECONDITION
                 .withDescription(
                     "retain-history needs cluster level "
-                        + LevelRules.LEVEL_OF_TIMELINE
+                        + LevelRules.firstLevelThat(LevelRules::acceptsRetainHistory)
                         + ", but the cluster has level "
                         + view.level()
                         + "; upgrade all nodes and run bindery upgrade finalize")

@@ -85,7 +85,7 @@ record ProposedEntry(
       parts.add(new Part(from, segment, apply.getGroupsCount() - 1, target.getItemsCount()));
       target.addAllItems(segment.items());
       if (segment.items().stream().anyMatch(Item::hasUnchanged)) {
-        level = LevelRules.LEVEL_OF_MARKS;
+        level = LevelRules.firstLevelThat(LevelRules::storesMarks);
       }
       if (segment.sourceClockMillis() != 0) {
         target.setSourceClockMillis(segment.sourceClockMillis());

@@ -376,7 +376,7 @@ final class HistoryReport {
           "the cluster is at level "
               + snapshot.view().level()
               + " and keeps complete history only from level "
-              + LevelRules.LEVEL_OF_COVERAGE
+              + LevelRules.firstLevelThat(LevelRules::provesHistory)
               + " on; run bindery upgrade finalize");
     }
     return summary.build();

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.reconcile.LeaseCorrector;
-import bindery.store.model.LevelRules;
 import bindery.tls.CapturedLog;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class HaOlderClusterTest extends SimulatedPairTestBase {
 
   HaOlderClusterTest(@TempDir Path directory) {
-    super(directory, LevelRules.LEVEL_OF_SERVER_ORDER, TrackingLimits.DEFAULT);
+    super(directory, 7, TrackingLimits.DEFAULT);
   }
 
   @Test

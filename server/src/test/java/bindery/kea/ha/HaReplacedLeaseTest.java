@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.store.BindingStore;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   HaReplacedLeaseTest(@TempDir Path directory) {
-    super(directory, LevelRules.LEVEL_OF_DOUBT, TrackingLimits.DEFAULT);
+    super(directory, 8, TrackingLimits.DEFAULT);
   }
 
   @ParameterizedTest
@@ -69,7 +68,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {LevelRules.LEVEL_OF_DOUBT, BindingStore.LEVEL_SUPPORTED})
+  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
   void renewalByTheStandby_restoresTheLease(int level) {
     simulation.cluster.setLevel(level);
     SimulatedLease reserved = replaceOnFirstServer();
@@ -111,7 +110,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {LevelRules.LEVEL_OF_DOUBT, BindingStore.LEVEL_SUPPORTED})
+  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
   void grantOfAPartitionedServer_outlastsTheEndOfAnotherClientsLease(int level) {
     simulation.cluster.setLevel(level);
     simulation.servers.forEach(kea -> kea.unsentUpdates++);

@@ -120,7 +120,7 @@ final class DivergenceMonitor implements PeriodicTask {
         ByteBuffer.allocate(2 * Long.BYTES).putLong(start).putLong(lost.getIndex());
     return parts.proposer.propose(
         Command.newBuilder()
-            .setLevel(LevelRules.LEVEL_OF_REPAIRS)
+            .setLevel(LevelRules.firstLevelThat(LevelRules::acceptsForcedResync))
             .setForceResync(
                 ForceResync.newBuilder().setIncarnation(ByteString.copyFrom(incarnation.flip())))
             .build());

@@ -25,7 +25,6 @@ import bindery.raft.Replica;
 import bindery.raft.TestCluster;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -254,12 +253,12 @@ public class JobDriverTest {
               (step, timeout) -> CompletableFuture.completedFuture(apply(store, step.toBuilder())),
               () -> true,
               Runnable::run);
-      setLevel(store, LevelRules.LEVEL_OF_DOUBT);
+      setLevel(store, 8);
       send(store, 1, resync(1, 30));
       send(store, 2, resync(2, 0));
       assertThat(countSteps(driver, store, 10)).as("only the count").isEqualTo(1);
 
-      setLevel(store, LevelRules.LEVEL_OF_HOLDS);
+      setLevel(store, 9);
       assertThat(countSteps(driver, store, 1)).isEqualTo(1);
       assertThat(countSteps(driver, store, 10)).isEqualTo(2);
 

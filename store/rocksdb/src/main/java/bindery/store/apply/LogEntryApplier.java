@@ -189,7 +189,7 @@ public final class LogEntryApplier {
         throw new RefusedException(
             Refusal.Code.NOT_SUPPORTED,
             "removing a feeder needs cluster level "
-                + LevelRules.LEVEL_OF_FEEDER_REMOVAL
+                + LevelRules.firstLevelThat(LevelRules::acceptsFeederRemoval)
                 + "; run bindery upgrade finalize");
       }
       FeederSessions sessions = newSessions();

@@ -72,7 +72,7 @@ record UpgradeApplier(
     LevelRules firstStepRules =
         usesNewParts || recordsOutliers
             ? after
-            : new LevelRules(LevelRules.LEVEL_OF_LIMITS, entryLimits);
+            : new LevelRules(2, entryLimits);
     JobCommandApplier jobApplier =
         new JobCommandApplier(reader, reader.topology(), jobLimits, firstStepRules, time);
     if (rehomes) {

@@ -9,8 +9,7 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Keeps the newest history records in memory while the cluster is below {@code
- * LevelRules.LEVEL_OF_HISTORY}.
+ * Keeps the newest history records in memory while the cluster is below level 4.
  *
  * <p>A requestor subscribes with the base-time of its bulk answer. Without these records that would
  * always give DataMissing until the upgrade is finalized, and the requestor would repeat its bulk

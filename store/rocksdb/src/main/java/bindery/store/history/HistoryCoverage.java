@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Tracks for which times the stored history is complete. Times are seconds since 2000.
  *
- * <p>History starts when the cluster reaches {@code LevelRules.LEVEL_OF_HISTORY}, and the purge
+ * <p>History starts when the cluster reaches level 4, and the purge
  * moves that start. A restore or recovery leaves a gap: from the last entry of the restored data to
  * the first entry of the new cluster. So does a wrong cluster time.
  */

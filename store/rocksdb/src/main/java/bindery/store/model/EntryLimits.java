@@ -5,7 +5,7 @@ import bindery.model.UpdateLimits;
 /**
  * Limits how much data one log entry may write, so that applying it cannot exhaust a node's memory.
  * A small entry can write a lot, because it rewrites each binding whole and once more per relay-ID.
- * All replicas enforce the same limits, from {@link LevelRules#LEVEL_OF_LIMITS} on.
+ * All replicas enforce the same limits, from level 2 on.
  *
  * @param ids the maximum number of relay-IDs, and of remote-IDs, in an exchange
  * @param bindingBytes the maximum size of all rows of one binding; a larger binding may stay but

@@ -8,7 +8,6 @@ import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +35,7 @@ final class GrantedLifetimeTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {LevelRules.LEVEL_OF_SERVER_ORDER, BindingStore.LEVEL_SUPPORTED})
+  @ValueSource(ints = {7, BindingStore.LEVEL_SUPPORTED})
   void clockThatIsSetBack_extendsNoLifetime(int level) {
     store.replayAt(level);
     kea.sendWithClock(grantAt(NOW).item(), NOW - 2 * 86_400);
@@ -52,7 +51,7 @@ final class GrantedLifetimeTest {
 
   @Test
   void grantThatLevel6MovedToClusterTime_survivesTheUpgrade() {
-    store.replayAt(LevelRules.LEVEL_OF_LINES);
+    store.replayAt(6);
     kea.send(grantAt(NOW + 7_200));
     store.setNow(NOW + 10);
     store.apply(ApplyFixture.level(BindingStore.LEVEL_SUPPORTED));

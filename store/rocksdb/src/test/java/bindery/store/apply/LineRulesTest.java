@@ -17,7 +17,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.history.AccessLine;
 import bindery.store.history.LeaseTimeline;
-import bindery.store.model.LevelRules;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.scan.BindingCursor;
@@ -75,7 +74,7 @@ final class LineRulesTest {
   }
 
   private void upgrade() {
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_LINES));
+    store.apply(ApplyFixture.level(6));
   }
 
   private static ExchangeBuilder on(String line, Duid client, long clt) {
@@ -131,7 +130,7 @@ final class LineRulesTest {
 
   @Test
   void put_onASecondLineBelowLevel6_isRepairedByTheNextRenewal() {
-    store.replayAt(LevelRules.LEVEL_OF_LINES - 1);
+    store.replayAt(5);
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(on("b", A, 99_001).put(SECOND));
     assertThat(lineOf(FIRST)).isEqualTo("b");
@@ -309,7 +308,7 @@ final class LineRulesTest {
 
   @Test
   void interfaceId_selectsTheLinkFromLevel6AndAfterRenumbering() {
-    store.replayAt(LevelRules.LEVEL_OF_LINES - 1);
+    store.replayAt(5);
     int vlan = store.putLink(vlan(5)).getLink().getLink().getId();
     LeaseKey pooled = prefix("3fff:5:0:100::/56");
     LeaseKey reserved = prefix("3fff:ee::/48");

@@ -8,7 +8,6 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,11 +39,11 @@ final class OtherLengthRulesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {LevelRules.LEVEL_OF_DOUBT, BindingStore.LEVEL_SUPPORTED})
+  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
   void firstRelayedExchange_endsTheOldPrefix_fromLevel9(int level) {
     store.replayAt(level);
     kea.send(at(0, X).line("port", "fe80::a").put(NEW));
-    assertThat(store.bindingOf(OLD).isEmpty()).isEqualTo(level >= LevelRules.LEVEL_OF_HOLDS);
+    assertThat(store.bindingOf(OLD).isEmpty()).isEqualTo(level >= 9);
   }
 
   @Test

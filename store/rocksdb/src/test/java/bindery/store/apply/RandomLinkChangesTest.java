@@ -12,7 +12,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.lease.LinkCompleteness;
-import bindery.store.model.LevelRules;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -46,7 +45,7 @@ final class RandomLinkChangesTest {
     int stepWeight = dice.pick(2, 8, 30);
     LinkCompleteness completeness = new LinkCompleteness();
     try (ApplyFixture store = new ApplyFixture(directory, new JobLimits(2, 1_000, 1, 1))) {
-      store.replayAt(LevelRules.LEVEL_OF_DOUBT);
+      store.replayAt(8);
       ApplyFixture.Feed feed = store.feed("kea", "a");
       for (int entry = 0; entry < ENTRIES; entry++) {
         if (entry == upgradeAt) {

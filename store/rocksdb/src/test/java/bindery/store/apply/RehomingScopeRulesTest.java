@@ -7,7 +7,6 @@ import bindery.log.v1.Link;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.scan.BindingSelector;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -189,14 +188,14 @@ final class RehomingScopeRulesTest {
 
   @Test
   void upgrade_duringAScan_continuesIt_andFindsOlderOutliers() {
-    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
+    store.replayAt(8);
     fill(1, 3);
     fill(4, 2, "2001:db8:4");
     fill(5, 2, "2001:db8:5");
     store.putLink(link(3));
     Job older = store.jobs().get(0);
 
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_HOLDS));
+    store.apply(ApplyFixture.level(9));
     store.restart();
     store.putLink(link(4));
 
@@ -213,10 +212,10 @@ final class RehomingScopeRulesTest {
 
   @Test
   void upgrade_blocksNoExistingLink() {
-    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
+    store.replayAt(8);
     fill(1, 2);
 
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_HOLDS));
+    store.apply(ApplyFixture.level(9));
     assertThat(store.jobs()).hasSize(1);
     assertThat(waiting()).isEmpty();
 

@@ -8,7 +8,6 @@ import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
-import bindery.store.model.LevelRules;
 import bindery.store.row.BindingKey;
 import bindery.store.scan.BindingSelector;
 import java.nio.file.Path;
@@ -90,7 +89,7 @@ final class ServerSubnetRulesTest {
     feed.send(alice(11, 3).put(ELSEWHERE));
     assertThat(linksOfAlice()).containsExactly(2);
 
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
+    store.apply(ApplyFixture.level(7));
 
     assertThat(linksOfAlice()).containsExactly(1, 3);
     assertThat(linksOfRelay()).containsExactly(1, 2, 3);

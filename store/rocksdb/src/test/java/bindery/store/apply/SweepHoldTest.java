@@ -19,7 +19,6 @@ import bindery.store.apply.ApplyFixture.Feed;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.source.SweepHolds;
 import bindery.store.model.EntryLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.row.BindingChange;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -131,7 +130,7 @@ final class SweepHoldTest {
 
   @Test
   void level8_neitherChecksNorKeepsTheHold() {
-    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
+    store.replayAt(8);
     resync(kea, 0, 0);
     List<Job> before = store.jobs();
     check();
@@ -145,10 +144,10 @@ final class SweepHoldTest {
 
   @Test
   void holdOfLevel8_followsTheNewRulesAfterTheUpgrade() {
-    store.replayAt(LevelRules.LEVEL_OF_DOUBT);
+    store.replayAt(8);
     resync(kea, 0, 0);
     kea.send(grant(AROUND_0_AND_1, NOW));
-    store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_HOLDS));
+    store.apply(ApplyFixture.level(9));
     resync(kea, 3, LEASES, grant(AROUND_0_AND_1, NOW));
     check();
 

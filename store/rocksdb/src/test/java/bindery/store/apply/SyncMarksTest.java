@@ -21,7 +21,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RowIterator;
@@ -161,11 +160,11 @@ final class SyncMarksTest {
 
   @Test
   void resyncThatIsOpenWhileTheLevelRises_keepsLeasesMarkedEitherWay() {
-    ApplyFixture.Feed kea = imported(LevelRules.LEVEL_OF_MARKS - 1);
+    ApplyFixture.Feed kea = imported(4);
     begin(kea, 5);
     assertThat(hasMarks()).isFalse();
 
-    var unused = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
+    var unused = store.apply(ApplyFixture.level(5));
     IntStream.range(5, 9).forEach(number -> send(kea, put(number)));
     send(kea, END_SYNC);
     var unused1 = store.stepAll();
@@ -250,11 +249,11 @@ final class SyncMarksTest {
 
   @Test
   void sweep_readsNoBindingOfAnotherSource_onceAnOldLeaseRowIsUpgraded() {
-    var unused = imported(LevelRules.LEVEL_OF_MARKS - 1);
+    var unused = imported(4);
     ApplyFixture.Feed other = store.feed("other", "a");
     resyncWithoutLeases(other);
     assertThat(sourceInRow(store, 3)).isZero();
-    var unused1 = store.apply(ApplyFixture.level(LevelRules.LEVEL_OF_MARKS));
+    var unused1 = store.apply(ApplyFixture.level(5));
 
     resyncWithoutLeases(other);
     assertThat(sourceInRow(store, 3)).isPositive();
@@ -331,7 +330,7 @@ final class SyncMarksTest {
         ApplyFixture after = new ApplyFixture(directory.resolve("after"), neverHeld)) {
       List<ApplyFixture.Feed> feeds = new ArrayList<>();
       for (ApplyFixture each : List.of(before, after)) {
-        each.replayAt(LevelRules.LEVEL_OF_MARKS - (each == before ? 1 : 0));
+        each.replayAt(5 - (each == before ? 1 : 0));
         feeds.addAll(
             List.of(each.feed("kea", "a"), each.feed("kea", "b"), each.feed("other", "a")));
       }

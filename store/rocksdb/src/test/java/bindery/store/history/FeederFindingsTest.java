@@ -11,7 +11,6 @@ import bindery.log.v1.ReportFindings;
 import bindery.store.StoreView;
 import bindery.store.UnconfirmedFeeder;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -49,7 +48,7 @@ final class FeederFindingsTest extends TimelineTestBase {
   void report_needsTheLevelAndAKnownFeeder() {
     var unused = start(6);
     assertThat(report("one", true).getCode()).isEqualTo(Refusal.Code.NOT_SUPPORTED);
-    var unused1 = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_SERVER_ORDER));
+    var unused1 = cluster.apply(ApplyFixture.level(7));
     assertThat(report("two", true).getCode()).isEqualTo(Refusal.Code.NOT_FOUND);
   }
 

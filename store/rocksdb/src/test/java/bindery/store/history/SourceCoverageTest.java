@@ -18,7 +18,6 @@ import bindery.model.Bytes;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
@@ -190,7 +189,7 @@ final class SourceCoverageTest extends TimelineTestBase {
 
   @Test
   void level5_storesTheGapsThatItsReleaseStored() {
-    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE);
+    ApplyFixture.Feed kea = start(5);
     cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
     ApplyFixture.Feed partner = cluster.feed("kea", "two");
     send(kea, 50, alive(START + NOW + 40));

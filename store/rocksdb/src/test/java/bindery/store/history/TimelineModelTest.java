@@ -17,7 +17,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.model.LevelRules;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,8 +84,8 @@ final class TimelineModelTest {
   @MethodSource("seeds")
   void timeline_matchesTheList(int seed) {
     if (seed % 4 == 0) {
-      int olderLevels = LEVEL_SUPPORTED - LevelRules.LEVEL_OF_COVERAGE;
-      cluster.replayAt(LevelRules.LEVEL_OF_COVERAGE + seed / 4 % olderLevels);
+      int olderLevels = LEVEL_SUPPORTED - 6;
+      cluster.replayAt(6 + seed / 4 % olderLevels);
     }
     random = new Random(seed);
     for (int step = 0; step < STEPS; step++) {

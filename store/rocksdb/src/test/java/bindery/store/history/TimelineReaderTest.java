@@ -13,7 +13,6 @@ import bindery.log.v1.Settings;
 import bindery.model.Bytes;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.model.LevelRules;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -76,13 +75,13 @@ final class TimelineReaderTest extends TimelineTestBase {
 
   @Test
   void belowTheLevel_otherInterfaceIdWritesNothing_andAllTimesAreUnknown() {
-    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE - 1);
+    ApplyFixture.Feed kea = start(4);
     send(kea, 10, at(10, X).line("port 1", "fe80::1").put(P, 100, 100).item());
     send(kea, 30, at(30, X).line("port 2", "fe80::1").put(P, 100, 100).item());
     assertThat(hasRecords()).isFalse();
     assertThat(unknown(1, 30)).containsExactly("BEFORE_RECORDS 1..30");
 
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
+    var unused = cluster.apply(ApplyFixture.level(6));
     confirm(kea, 0, 41);
     assertThat(unknown(1, 40)).containsExactly("BEFORE_RECORDS 1..30");
     assertThat(periods(1, 40)).containsExactly("X 10..130 REASON_UNSPECIFIED");
@@ -189,11 +188,11 @@ final class TimelineReaderTest extends TimelineTestBase {
 
   @Test
   void releaseRecordedAtLevel5_isNoProofOfNobodyAfterTheUpgrade() {
-    ApplyFixture.Feed kea = start(LevelRules.LEVEL_OF_TIMELINE);
+    ApplyFixture.Feed kea = start(5);
     send(kea, 10, at(10, X).put(P, 100, 100).item());
     send(kea, 60, at(10, X).end(P).item());
     cluster.setNow(NOW + 70);
-    var unused = cluster.apply(ApplyFixture.level(LevelRules.LEVEL_OF_COVERAGE));
+    var unused = cluster.apply(ApplyFixture.level(6));
     confirm(kea, 0, 90);
 
     assertThat(periods(1, 89)).containsExactly("X 10..10 RELEASED");

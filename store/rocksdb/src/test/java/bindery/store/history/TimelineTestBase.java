@@ -20,7 +20,6 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
@@ -56,7 +55,7 @@ abstract class TimelineTestBase {
     cluster.replayAt(level);
     ApplyFixture.Feed kea = cluster.feed("kea", "one");
     resync(kea, 0);
-    if (level >= LevelRules.LEVEL_OF_COVERAGE) {
+    if (level >= 6) {
       confirm(kea, 0, 0);
     }
     return kea;

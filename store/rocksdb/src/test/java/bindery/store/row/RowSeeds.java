@@ -36,7 +36,7 @@ public final class RowSeeds {
             5,
             20,
             new HoldingSource(2, 4),
-            FormerBinding.of(binding, LevelRules.of(LevelRules.LEVEL_OF_ENDS)));
+            FormerBinding.of(binding, LevelRules.of(3)));
     return List.of(
         seed(0, row),
         seed(2, row),

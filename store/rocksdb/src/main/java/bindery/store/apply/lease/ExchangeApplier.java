@@ -155,7 +155,7 @@ public final class ExchangeApplier {
       if (!binding.leases().isEmpty() && resolver.attributesBeat(binding.cltt())) {
         sizeCheck.check(exchange, binding);
         LeasePeriodTracker periods =
-            LeasePeriodTracker.of(overlay, resolver.origin().state(), exchange, now);
+            new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
         long cltt = resolver.cltAfter(binding, rules);
         if (rules.movesOntoExpiredLeases() && attributes.isFromOtherLine(binding)) {
@@ -190,7 +190,7 @@ public final class ExchangeApplier {
     ItemResult.Builder stale = null;
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
 
-    LeasePeriodTracker periods = LeasePeriodTracker.of(overlay, origin.state(), exchange, now);
+    LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);

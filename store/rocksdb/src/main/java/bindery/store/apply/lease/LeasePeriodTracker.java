@@ -1,5 +1,6 @@
 package bindery.store.apply.lease;
 
+import bindery.store.model.LevelRules;
 import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.LeasePeriod.Reason;
@@ -23,36 +24,26 @@ import java.util.Set;
  * Decides which lease history periods one exchange ends and starts. A renewal in place does
  * neither. See {@link HistoryWriter} for the definition of a period.
  *
- * <p>This class has the rules of the newest level. Each subclass overrides the decisions in which
- * an older level differs from the next one. Times are seconds since 2000.
+ * <p>It serves all levels, so a change in behavior needs a new decision in {@link LevelRules}. Times are seconds since 2000.
  */
-class LeasePeriodTracker {
+final class LeasePeriodTracker {
   private final Overlay overlay;
-  final HistoryWriter history;
+  private final LevelRules rules;
+ private final HistoryWriter history;
   private final DecodedExchange exchange;
-  final long cltt;
-  final long now;
+  private final long cltt;
+  private final long now;
   private final FeederState feeder;
   // The CLT in cluster time, but not later than now.
-  final long effectiveTime;
+  private final long effectiveTime;
   // The leases whose period already has the line and details of this exchange.
   private final Set<LeaseKey> started = new HashSet<>();
 
-  /** Returns the tracker of the overlay's level, for an exchange at cluster time {@code now}. */
-  static LeasePeriodTracker of(
-      Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
-    return switch ((int) overlay.rules().level()) {
-      case 0, 1, 2, 3, 4, 5 -> new Level5PeriodTracker(overlay, feeder, exchange, now);
-      case 6 -> new Level6PeriodTracker(overlay, feeder, exchange, now);
-      case 7 -> new Level7PeriodTracker(overlay, feeder, exchange, now);
-      case 8 -> new Level8PeriodTracker(overlay, feeder, exchange, now);
-      default -> new LeasePeriodTracker(overlay, feeder, exchange, now);
-    };
-  }
-
-  LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
+  /** Creates the tracker for an exchange at cluster time {@code now}. */
+ LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
     this.overlay = overlay;
-    history = overlay.history();
+    rules = overlay.rules();
+history = overlay.history();
     this.exchange = exchange;
     cltt = exchange.cltt();
     this.now = now;
@@ -65,9 +56,7 @@ class LeasePeriodTracker {
   }
 
   /** Returns when the lease expires, in cluster time. */
-  long expiry(LeaseRecord lease) {
-    return lease.shiftedBy(-feeder.clockAhead()).validEnd();
-  }
+  private long expiry(LeaseRecord lease) { return rules.expiresPeriodsByServerClock() ? lease.shiftedBy(-feeder.clockAhead()).validEnd() : lease.validEnd(); }
 
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
@@ -137,30 +126,28 @@ class LeasePeriodTracker {
   }
 
   /** Returns the start of the period that a backdated renewal continues. */
-  long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) {
-    return history.periodStart(withOpenPeriod(holder, existing));
-  }
+  private long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) { return history.periodStart(rules.continuesRestartedPeriod() ? withOpenPeriod(holder, existing) : existing); }
 
   /**
    * Returns the time to record for a grant that happened between {@code earliest} and now. It uses
    * the midpoint, because a lookup ignores a late grant within a second of one of the same client's
    * periods, and such a period can border either end of the range.
    */
-  long assumedGrantTime(long earliest) {
-    return (earliest + now) / 2;
+  private long assumedGrantTime(long earliest) {
+    return rules.centersBackdatedGrants() ? (earliest + now) / 2 : earliest;
   }
 
-  Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
+  private Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
     if (!holder.client().equals(target.client())) {
       return Reason.REASSIGNED;
     }
     boolean isFirstLine = holder.link() == target.link() && !ClientLine.of(holder).isKnown();
-    return isFirstLine ? Reason.UPDATED : Reason.MOVED;
+    return isFirstLine && rules.recordsFirstLineAsUpdate() ? Reason.UPDATED : Reason.MOVED;
   }
 
-  boolean changesDetails(
+  private boolean changesDetails(
       BindingRecord holder, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
-    return !existing.hostname().equals(lease.hostname())
+    return (rules.recordsDetailChanges() && !existing.hostname().equals(lease.hostname()))
         || changesDetails(holder, overlay.binding(target));
   }
 
@@ -169,9 +156,9 @@ class LeasePeriodTracker {
    * target}. {@code holder} is its current binding.
    */
   boolean changesDetails(BindingRecord holder, BindingRecord target) {
-    return ClientDetails.differ(
+    return rules.recordsDetailChanges() && ClientDetails.differ(
         holder,
-        ClientDetails.hardwareAddressAfter(target, exchange, overlay.rules()),
+        ClientDetails.hardwareAddressAfter(target, exchange, rules),
         ClientDetails.relayDataAfter(holder, exchange));
   }
 
@@ -196,8 +183,8 @@ class LeasePeriodTracker {
         : lastKnown;
   }
 
-  boolean hasCorrection() {
-    return exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
+  private boolean hasCorrection() {
+    return rules.acceptsCorrections() && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.
@@ -222,7 +209,7 @@ class LeasePeriodTracker {
     return history.startPeriod(lease, since);
   }
 
-  static Reason reportedReason(DecodedLease end) {
+  private static Reason reportedReason(DecodedLease end) {
     return switch (end.reason()) {
       case RELEASED -> Reason.RELEASED;
       case DECLINED -> Reason.DECLINED;
@@ -235,17 +222,17 @@ class LeasePeriodTracker {
    * Returns the reason to record. One that the feeder has only assumed needs the stored expiry as
    * evidence.
    */
-  Reason reasonForEnd(DecodedLease end, LeaseRecord existing) {
+  private Reason reasonForEnd(DecodedLease end, LeaseRecord existing) {
     Reason reported = reportedReason(end);
     boolean hasExpired = reported == Reason.EXPIRED && expiry(existing) <= now;
-    return end.isReasonAssumed() && !hasExpired ? Reason.ENDED : reported;
+    return rules.checksAssumedEndReasons() && end.isReasonAssumed() && !hasExpired ? Reason.ENDED : reported;
   }
 
   /** Ends the period of a lease that the exchange ends, at the most exact time that is known. */
   void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
     DecodedLease end = decision.update();
     Reason reason = reasonForEnd(end, existing);
-    if (decision.verdict().overrules() && end.endedAt() == 0) {
+    if (!rules.usesReportedEndTimes()) { history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason); } else if (decision.verdict().overrules() && end.endedAt() == 0) {
       endBackdated(holder, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // The reported end is before the stored CLT, so it belongs to an earlier period. This period
@@ -271,7 +258,7 @@ class LeasePeriodTracker {
    */
   void recordStale(LeaseDecision decision, int source) {
     DecodedLease update = decision.update();
-    if (update.operation() == Operation.PUT) {
+    if (update.operation() == Operation.PUT && rules.recordsContradictingGrants()) {
       recordContradiction(decision, source);
     }
     if (!feeder.isLive()
@@ -296,7 +283,7 @@ class LeasePeriodTracker {
   }
 
   /** Records the time in which a losing grant overlaps the lease of another source's client. */
-  void recordContradiction(LeaseDecision lost, int source) {
+  private void recordContradiction(LeaseDecision lost, int source) {
     LeaseRecord existing = lost.existing();
     if (existing == null
         || lost.holder() == null
