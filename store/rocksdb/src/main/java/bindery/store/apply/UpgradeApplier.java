@@ -70,9 +70,7 @@ record UpgradeApplier(
     // rules of level 2, even if the target level is higher. Released versions do this, and all
     // replicas must compute the same rows.
     LevelRules firstStepRules =
-        usesNewParts || recordsOutliers
-            ? after
-            : new LevelRules(2, entryLimits);
+        usesNewParts || recordsOutliers ? after : new LevelRules(2, entryLimits);
     JobCommandApplier jobApplier =
         new JobCommandApplier(reader, reader.topology(), jobLimits, firstStepRules, time);
     if (rehomes) {

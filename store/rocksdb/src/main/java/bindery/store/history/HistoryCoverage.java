@@ -14,9 +14,9 @@ import java.util.List;
 /**
  * Tracks for which times the stored history is complete. Times are seconds since 2000.
  *
- * <p>History starts when the cluster reaches level 4, and the purge
- * moves that start. A restore or recovery leaves a gap: from the last entry of the restored data to
- * the first entry of the new cluster. So does a wrong cluster time.
+ * <p>History starts when the cluster reaches level 4, and the purge moves that start. A restore or
+ * recovery leaves a gap: from the last entry of the restored data to the first entry of the new
+ * cluster. So does a wrong cluster time.
  */
 public final class HistoryCoverage {
   private static final long OPEN = Long.MAX_VALUE;

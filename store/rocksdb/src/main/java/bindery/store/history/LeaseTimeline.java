@@ -93,6 +93,10 @@ public record LeaseTimeline(
       otherSources = List.copyOf(otherSources);
     }
 
+    public ClientLine line() {
+      return new ClientLine(relayData, relayIds, remoteIds);
+    }
+
     Period withSince(long start) {
       return new Period(
           lease,
@@ -111,6 +115,19 @@ public record LeaseTimeline(
           end,
           certainUntil,
           isLineAssumed);
+    }
+
+    /** Returns the start, or the CLT if the period began without an exchange. */
+    long firstSeen() {
+      return Math.min(since, cltt);
+    }
+
+    /** Returns true if the server reported that the lease ended before its expiry. */
+    boolean hasReportedEnd() {
+      return end == LeasePeriod.Reason.RELEASED
+          || end == LeasePeriod.Reason.DECLINED
+          || end == LeasePeriod.Reason.REMOVED
+          || end == LeasePeriod.Reason.ENDED;
     }
 
     /**

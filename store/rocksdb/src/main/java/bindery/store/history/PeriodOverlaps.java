@@ -45,7 +45,7 @@ final class PeriodOverlaps {
         }
       }
     }
-    return kept;
+    return kept.stream().distinct().toList();
   }
 
   private static boolean startsInside(Period period, Period earlier) {
@@ -65,14 +65,34 @@ final class PeriodOverlaps {
 
   // The same DUID on another line can be another subscriber.
   private static boolean hasSameHolder(Period one, Period other) {
-    ClientLine line = lineOf(one);
-    ClientLine otherLine = lineOf(other);
+    ClientLine line = one.line();
+    ClientLine otherLine = other.line();
     return one.binding().client().equals(other.binding().client())
         && (!line.isKnown() || !otherLine.isKnown() || line.isSameLine(otherLine));
   }
 
-  private static ClientLine lineOf(Period period) {
-    return new ClientLine(period.relayData(), period.relayIds(), period.remoteIds());
+  /**
+   * Returns the times that a matching period claims before the start of one that was recorded
+   * earlier. A lookup of only such a time stops before it reads that period, so no lookup may
+   * present it as certain.
+   *
+   * @param periods in the order of their records
+   */
+  static List<Unknown> recordedLate(List<Period> periods, Predicate<Period> filter) {
+    List<Unknown> doubts = new ArrayList<>();
+    long latestStart = 0;
+    for (Period period : periods) {
+      if (period.since() < latestStart && !period.isTransient() && filter.test(period)) {
+        doubts.add(
+            new Unknown(
+                Unknown.Reason.LATE_UPDATE,
+                "",
+                period.since(),
+                Math.min(period.until(), latestStart - 1)));
+      }
+      latestStart = Math.max(latestStart, period.firstSeen());
+    }
+    return doubts;
   }
 
   /**

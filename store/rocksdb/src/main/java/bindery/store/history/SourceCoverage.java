@@ -48,6 +48,7 @@ final class SourceCoverage {
   private final long now;
   private final List<SourceGap> gaps;
   private final Map<Integer, String> names = new HashMap<>();
+  private final Map<String, List<Unknown>> gapsBySource = new HashMap<>();
 
   SourceCoverage(RowReader reader, List<Source> sources, long now) {
     this.reader = reader;
@@ -72,10 +73,7 @@ final class SourceCoverage {
     ConfirmedHolders holders =
         new ConfirmedHolders(periods, isConclusive, this::absences, this::activity);
     List<Link> links = reader.topology().links();
-    if (target != null
-        && links.stream()
-            .flatMap(SourceCoverage::ranges)
-            .anyMatch(range -> range.contains(target))) {
+    if (target != null && isOnLink(target)) {
       return unknownTimes(servingSources(links, target, periods), holders);
     }
     List<Unknown> anywhere = Unknown.merge(unknownTimes(new TreeSet<>(names.values()), holders));
@@ -106,11 +104,41 @@ final class SourceCoverage {
             feeder -> stored.cltt() <= DhcpTime.ofUnixMillis(feeder.getClock().getSteppedMillis()));
   }
 
-  /** Returns true if the source has a gap at that time. A pending confirmation is no gap. */
+  /** Returns true if the cluster has links, and none of their prefixes and pools has the target. */
+  boolean isOutsideAllLinks(Ipv6Prefix target) {
+    return !reader.topology().links().isEmpty() && !isOnLink(target);
+  }
+
+  private boolean isOnLink(Ipv6Prefix target) {
+    return reader.topology().links().stream()
+        .flatMap(SourceCoverage::ranges)
+        .anyMatch(range -> range.contains(target));
+  }
+
+  /**
+   * Returns true if the source has a gap at that time. A pending confirmation is no gap, unless a
+   * feeder was interrupted.
+   */
   boolean hasGapAt(String source, long time) {
-    return gapsOf(Set.of(source)).stream()
+    return gapsBySource.computeIfAbsent(source, name -> gapsOf(Set.of(name))).stream()
+        .filter(gap -> gap.since() <= time && time <= gap.until())
         .anyMatch(
-            gap -> gap.reason() != Reason.NOT_CONFIRMED && gap.within(time, time).isPresent());
+            gap ->
+                gap.reason() != Reason.NOT_CONFIRMED
+                    || feedersOf(source).anyMatch(feeder -> feeder.getCoverage().getInterrupted()));
+  }
+
+  /** Returns true if a running feeder of the source is replaying its server's journal. */
+  boolean isReplaying(String source) {
+    return feedersOf(source)
+        .anyMatch(
+            feeder -> feeder.hasCoverage() && feeder.getSyncOpen() && feeder.getReplayBegan() != 0);
+  }
+
+  private Stream<Feeder> feedersOf(String name) {
+    return sources.stream()
+        .filter(source -> source.getName().equals(name))
+        .flatMap(source -> source.getFeedersList().stream());
   }
 
   private List<Unknown> unknownTimes(Set<String> serving, ConfirmedHolders holders) {

@@ -10,6 +10,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.store.history.ReplayDetector.Verdict;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
@@ -49,18 +50,14 @@ public final class TimelineReader {
   private static final int RECORDS_MAX = 200_000;
   private static final long BYTES_MAX = 64 << 20;
   private static final int PERIOD_OVERHEAD_BYTES = 1_500;
-  private static final Set<LeasePeriod.Reason> REPORTED_ENDS =
-      Set.of(
-          LeasePeriod.Reason.RELEASED,
-          LeasePeriod.Reason.DECLINED,
-          LeasePeriod.Reason.REMOVED,
-          LeasePeriod.Reason.ENDED);
 
   private final RowReader reader;
   private final SourceClocks clocks;
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
+  private final long timelineStart;
+  private final long keptFrom;
   private final LevelRules rules;
   private final LongPredicate memory;
   private final List<Period> periods = new ArrayList<>();
@@ -88,6 +85,8 @@ public final class TimelineReader {
     now = time.second();
     rules = MetaRowCodec.readRules(reader);
     lastGapEnd = HistoryCoverage.lastGapEnd(reader);
+    timelineStart = HistoryCoverage.timelineStart(reader, now);
+    keptFrom = HistoryCoverage.keptFrom(reader, now);
     coverage = new SourceCoverage(reader, sources, now);
   }
 
@@ -112,7 +111,11 @@ public final class TimelineReader {
     long first = firstRetained(from);
     long earliestEnd = earliestEnd(from);
     for (LeaseKey lease : leases) {
-      List<Period> ofLease = PeriodOverlaps.trimRepeats(readPeriods(lease, earliestEnd, to), now);
+      LeaseScan scan = scan(lease, filter, earliestEnd, to);
+      List<Period> ofLease = PeriodOverlaps.trimRepeats(scan.found, now);
+      doubts.addAll(scan.unknown);
+      // A lookup of a time up to the last gap reads all later records, so their order does not matter.
+PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastGapEnd + 1, now).ifPresent(doubts::add));
       doubts.addAll(PeriodOverlaps.contradictions(ofLease, filter, now));
       for (Period period : ofLease) {
         if (!filter.test(period)) {
@@ -135,6 +138,12 @@ public final class TimelineReader {
     long recordedFrom = unknown.get(0).until() + 1;
     unknown.addAll(coverage.unknownTimes(target, periods, period -> isConclusive(period, target)));
     unknown.addAll(doubts);
+    if (target != null
+        && coverage.isOutsideAllLinks(target)
+        && leases.stream().noneMatch(this::isRecorded)) {
+      // Nothing shows that a feeder would have reported a lease for this address.
+      unknown.add(new Unknown(Unknown.Reason.NO_SOURCE, "", recordedFrom, now));
+    }
     List<Unknown> merged = Unknown.merge(unknown);
     return new LeaseTimeline(
         periods,
@@ -147,6 +156,12 @@ public final class TimelineReader {
                 time ->
                     merged.stream().anyMatch(each -> each.since() <= time && time <= each.until()))
             .collect(Collectors.toSet()));
+  }
+
+  private boolean isRecorded(LeaseKey lease) {
+    try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, 0)) {
+      return index.next() || reader.owner(lease) != null;
+    }
   }
 
   private boolean isConclusive(Period period, @Nullable Ipv6Prefix target) {
@@ -187,42 +202,133 @@ public final class TimelineReader {
     }
   }
 
+  private List<Period> readPeriods(LeaseKey lease, long from, long to) {
+    return scan(lease, period -> true, from, to).found;
+  }
+
+  /** Scans a lease, and starts again further back if a period needs earlier records. */
+  private LeaseScan scan(LeaseKey lease, Predicate<Period> filter, long from, long to) {
+    LeaseScan scan = new LeaseScan(lease, filter, from, to, from);
+    long bytesBefore = periodBytes;
+    while (!scan.run()) { // each repetition reads a record, and so uses up the budget
+      periodBytes = bytesBefore;
+      scan = new LeaseScan(lease, filter, from, to, scan.start);
+    }
+    return scan;
+  }
+
   /**
-   * Returns the periods of a lease that overlap the range, or put a part of it in doubt.
+   * Finds the periods of a lease that overlap the range, or put a part of it in doubt.
    *
    * <p>A record is never older than the end of its periods, and a lease's periods follow each
    * other. So the scan stops at the first one whose client was seen after the range.
    */
-  private List<Period> readPeriods(LeaseKey lease, long from, long to) {
-    List<Period> found = new ArrayList<>();
-    ReplayFilter replays = new ReplayFilter(this::hasObservedEnd);
-    // Up to the last gap, cluster time may have been wrong, so records may be out of order.
-    boolean isInOrder = lastGapEnd < from;
-    long foundHeapBytes = 0;
-    try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, from)) {
-      while (index.next() && hasBudget(found.size()) && fits(foundHeapBytes)) {
-        byte[] row = record(index.key());
-        for (Period period : recorded(HistoryEntry.decode(row), lease::equals)) {
-          if (isInOrder && Math.min(period.since(), period.cltt()) > to) {
-            return found;
-          }
-          if (overlaps(period, from, to) && replays.accepts(period)) {
-            found.add(period);
-            periodBytes += row.length;
-            foundHeapBytes += heapBytes(period);
+  private final class LeaseScan {
+    final List<Period> found = new ArrayList<>();
+    // The doubts about the periods that match the filter.
+    final List<Unknown> unknown = new ArrayList<>();
+    // The scan reads all records from this time on.
+    long start;
+    private final LeaseKey lease;
+    private final Predicate<Period> filter;
+    private final long from;
+    private final long to;
+    private final ReplayDetector replays = new ReplayDetector(TimelineReader.this::hasObservedEnd);
+    private long foundHeapBytes;
+
+    LeaseScan(LeaseKey lease, Predicate<Period> filter, long from, long to, long start) {
+      this.lease = lease;
+      this.filter = filter;
+      this.from = from;
+      this.to = to;
+      this.start = start;
+    }
+
+    /** Returns false if a new scan must begin at {@link #start}. */
+    boolean run() {
+      // Up to the last gap, cluster time may have been wrong, so records may be out of order.
+      boolean isInOrder = lastGapEnd < from;
+      try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
+        while (index.next() && hasBudget(found.size()) && fits(foundHeapBytes + replays.heapBytes())) {
+          byte[] row = record(index.key());
+          long recordedAt = HistoryKeys.time(index.key());
+          for (Period period : recorded(HistoryEntry.decode(row), lease::equals)) {
+            if (isInOrder && recordedAt >= from && period.firstSeen() > to) {
+              return true;
+            }
+            if (overlaps(period, from, to)) {
+              if (!extendBackTo(period)) {
+                return false;
+              }
+              Verdict verdict = replays.judgeEnded(period);
+              if (verdict.isListed() && mayRepeatPurgedPeriod(period, recordedAt)) {
+                verdict = new Verdict(true, period.cltt() + 1);
+              }
+              add(period, verdict);
+              periodBytes += verdict.isListed() ? row.length : 0;
+            }
+            replays.add(period, recordedAt);
+            isTruncated |= replays.isFull();
           }
         }
       }
+      return addStored();
     }
-    current(lease).filter(period -> overlaps(period, from, to)).ifPresent(found::add);
-    return found;
+
+    private boolean addStored() {
+      Period period = current(lease).filter(stored -> overlaps(stored, from, to)).orElse(null);
+      if (period == null) {
+        return true;
+      }
+      if (!extendBackTo(period)) {
+        return false;
+      }
+      add(period, replays.judgeStored(period, coverage.isReplaying(period.source())));
+      return true;
+    }
+
+    /** Moves the start back as far as a period needs. Returns false if that adds unread records. */
+    private boolean extendBackTo(Period period) {
+      long readFrom = start;
+      start = Math.min(start, ReplayDetector.needsRecordsFrom(period));
+      if (start == readFrom || isTruncated) {
+        return true;
+      }
+      try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
+        return !index.next() || HistoryKeys.time(index.key()) >= readFrom;
+      }
+    }
+
+    private void add(Period period, Verdict verdict) {
+      if (verdict.isListed()) {
+        found.add(period);
+        foundHeapBytes += heapBytes(period);
+      }
+      long last = Math.min(now, period.until());
+      if (verdict.unknownFrom() <= last && filter.test(period)) {
+        unknown.add(new Unknown(Unknown.Reason.END_UNKNOWN, "", verdict.unknownFrom(), last));
+      }
+    }
   }
 
   // Below level 6, every recorded end looks exact.
   private boolean hasObservedEnd(Period period) {
-    return period.certainUntil() == period.until()
-        && period.until() >= HistoryCoverage.timelineStart(reader, now)
+    return period.hasReportedEnd()
+        && period.certainUntil() == period.until()
+        && period.until() >= timelineStart
         && !coverage.hasGapAt(period.source(), period.until());
+  }
+
+  // The record of a replay outlives that of the real end, so an end that a resync has found cannot
+  // be trusted once its grant is older than the history.
+  private boolean mayRepeatPurgedPeriod(Period period, long recordedAt) {
+    boolean isEndOfReplay =
+        period.hasReportedEnd()
+            || (period.end() == LeasePeriod.Reason.EXPIRED && period.until() < recordedAt);
+    return isEndOfReplay
+        && period.cltt() < keptFrom
+        && timelineStart < keptFrom
+        && coverage.hasGapAt(period.source(), recordedAt);
   }
 
   static boolean overlaps(Period period, long from, long to) {
@@ -293,7 +399,7 @@ public final class TimelineReader {
             .filter(period -> client.isEmpty() || period.binding().client().octets().equals(client))
             .toList();
     return late.getIsEnd()
-        ? !own.isEmpty() && own.stream().noneMatch(period -> REPORTED_ENDS.contains(period.end()))
+        ? !own.isEmpty() && own.stream().noneMatch(Period::hasReportedEnd)
         : own.isEmpty();
   }
 

@@ -203,12 +203,15 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 6;
   }
 
-    /** A period ends when its feeder saw the end. Otherwise it ends at the CLT of a release or decline, or else when the end is applied. */
+  /**
+   * A period ends when its feeder saw the end. Otherwise it ends at the CLT of a release or
+   * decline, or else when the end is applied.
+   */
   public boolean usesReportedEndTimes() {
     return level >= 6;
   }
 
-// Level 7.
+  // Level 7.
 
   /** The store records each feeder's findings about its server. */
   public boolean storesFindings() {
@@ -258,7 +261,7 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 7;
   }
 
-    /** A period expires by its server's clock, instead of by cluster time. */
+  /** A period expires by its server's clock, instead of by cluster time. */
   public boolean expiresPeriodsByServerClock() {
     return level >= 7;
   }
@@ -278,7 +281,7 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 7;
   }
 
-// Level 8.
+  // Level 8.
 
   /** An expiry that a server reports only because its clock is ahead does not end the lease. */
   public boolean ignoresEarlyExpiry() {
@@ -347,19 +350,19 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 8;
   }
 
-    /** History records a grant that lost to another source's client. */
+  /** History records a grant that lost to another source's client. */
   public boolean recordsContradictingGrants() {
     return level >= 8;
   }
 
-// Level 9.
+  // Level 9.
 
   /** An exchange ends each period of a lease's history only once. */
   public boolean endsPeriodOnce() {
     return level >= 9;
   }
 
-    /** A backdated renewal continues a period that its own exchange has restarted. */
+  /** A backdated renewal continues a period that its own exchange has restarted. */
   public boolean continuesRestartedPeriod() {
     return level >= 9;
   }
@@ -369,7 +372,7 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 9;
   }
 
-/** A history record names every source that held the lease. */
+  /** A history record names every source that held the lease. */
   public boolean recordsAllSources() {
     return level >= 9;
   }

@@ -1,6 +1,7 @@
 package bindery.store.row;
 
 import bindery.model.LeaseKey;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 
@@ -43,6 +44,11 @@ public final class HistoryKeys {
   /** Returns the lease in an index key. */
   public static LeaseKey lease(byte[] index) {
     return Keys.parseLease(Arrays.copyOfRange(index, 1, 1 + Keys.LEASE_SIZE));
+  }
+
+  /** Returns the time of the record that an index key refers to, in seconds since 2000. */
+  public static long time(byte[] index) {
+    return ByteBuffer.wrap(index).getLong(1 + Keys.LEASE_SIZE);
   }
 
   /** Returns the key of the record that an index key refers to. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.HistoryRecord;
 import bindery.log.v1.LeasePeriod;
+import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreView;
 import bindery.store.history.LeaseTimeline;
@@ -15,11 +16,14 @@ import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
 
 /**
  * Checks that the history of a snapshot does not contradict itself. Times are seconds since 2000.
  */
-final class HistoryProperties {
+public final class HistoryProperties {
   private HistoryProperties() {}
 
   /** Checks what holds for a store that began with these rules. */
@@ -46,7 +50,35 @@ final class HistoryProperties {
           checkPair(earlier, periods.get(i), timeline, now);
         }
       }
+      if (index == RandomLog.LENGTH - 1) {
+        periods.stream()
+            .flatMapToLong(period -> LongStream.of(period.since(), Math.min(now, period.until())))
+            .distinct()
+            .forEach(
+                second ->
+                    checkSecond(view.timeline(lease.prefix(), second, second), timeline, second));
+      }
     }
+  }
+
+  /** Checks that the timelines of one second and of a range do not give two certain answers. */
+  public static void checkSecond(LeaseTimeline single, LeaseTimeline range, long second) {
+    if (isKnown(single, second) && isKnown(range, second)) {
+      assertThat(holders(single, second))
+          .as("the holders at %d in %s and %s", second, single, range)
+          .isEqualTo(holders(range, second));
+    }
+  }
+
+  public static boolean isKnown(LeaseTimeline timeline, long second) {
+    return timeline.unknown().stream().allMatch(part -> part.within(second, second).isEmpty());
+  }
+
+  public static Set<Duid> holders(LeaseTimeline timeline, long second) {
+    return timeline.periods().stream()
+        .filter(period -> period.since() <= second && second <= period.until())
+        .map(period -> period.binding().client())
+        .collect(Collectors.toSet());
   }
 
   private static void checkPair(Period one, Period other, LeaseTimeline timeline, long now) {

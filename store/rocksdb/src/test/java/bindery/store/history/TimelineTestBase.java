@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Alive;
 import bindery.log.v1.Barrier;
+import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Item;
@@ -34,6 +35,8 @@ abstract class TimelineTestBase {
   static final Duid X = StoreSamples.client(1);
   static final Duid Y = StoreSamples.client(2);
   static final long DAY = 86_400;
+  static final Item BEGIN_REPLAY =
+      Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build();
 
   final ApplyFixture cluster;
 

@@ -1,6 +1,5 @@
 package bindery.store.apply.lease;
 
-import bindery.store.model.LevelRules;
 import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.LeasePeriod.Reason;
@@ -11,6 +10,7 @@ import bindery.store.history.ClientDetails;
 import bindery.store.history.ClientLine;
 import bindery.store.history.HistoryWriter;
 import bindery.store.model.FeederState;
+import bindery.store.model.LevelRules;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
@@ -24,12 +24,13 @@ import java.util.Set;
  * Decides which lease history periods one exchange ends and starts. A renewal in place does
  * neither. See {@link HistoryWriter} for the definition of a period.
  *
- * <p>It serves all levels, so a change in behavior needs a new decision in {@link LevelRules}. Times are seconds since 2000.
+ * <p>It serves all levels, so a change in behavior needs a new decision in {@link LevelRules}.
+ * Times are seconds since 2000.
  */
 final class LeasePeriodTracker {
   private final Overlay overlay;
   private final LevelRules rules;
- private final HistoryWriter history;
+  private final HistoryWriter history;
   private final DecodedExchange exchange;
   private final long cltt;
   private final long now;
@@ -40,10 +41,10 @@ final class LeasePeriodTracker {
   private final Set<LeaseKey> started = new HashSet<>();
 
   /** Creates the tracker for an exchange at cluster time {@code now}. */
- LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
+  LeasePeriodTracker(Overlay overlay, FeederState feeder, DecodedExchange exchange, long now) {
     this.overlay = overlay;
     rules = overlay.rules();
-history = overlay.history();
+    history = overlay.history();
     this.exchange = exchange;
     cltt = exchange.cltt();
     this.now = now;
@@ -56,7 +57,11 @@ history = overlay.history();
   }
 
   /** Returns when the lease expires, in cluster time. */
-  private long expiry(LeaseRecord lease) { return rules.expiresPeriodsByServerClock() ? lease.shiftedBy(-feeder.clockAhead()).validEnd() : lease.validEnd(); }
+  private long expiry(LeaseRecord lease) {
+    return rules.expiresPeriodsByServerClock()
+        ? lease.shiftedBy(-feeder.clockAhead()).validEnd()
+        : lease.validEnd();
+  }
 
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
@@ -126,7 +131,10 @@ history = overlay.history();
   }
 
   /** Returns the start of the period that a backdated renewal continues. */
-  private long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) { return history.periodStart(rules.continuesRestartedPeriod() ? withOpenPeriod(holder, existing) : existing); }
+  private long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) {
+    return history.periodStart(
+        rules.continuesRestartedPeriod() ? withOpenPeriod(holder, existing) : existing);
+  }
 
   /**
    * Returns the time to record for a grant that happened between {@code earliest} and now. It uses
@@ -156,10 +164,11 @@ history = overlay.history();
    * target}. {@code holder} is its current binding.
    */
   boolean changesDetails(BindingRecord holder, BindingRecord target) {
-    return rules.recordsDetailChanges() && ClientDetails.differ(
-        holder,
-        ClientDetails.hardwareAddressAfter(target, exchange, rules),
-        ClientDetails.relayDataAfter(holder, exchange));
+    return rules.recordsDetailChanges()
+        && ClientDetails.differ(
+            holder,
+            ClientDetails.hardwareAddressAfter(target, exchange, rules),
+            ClientDetails.relayDataAfter(holder, exchange));
   }
 
   private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
@@ -184,7 +193,8 @@ history = overlay.history();
   }
 
   private boolean hasCorrection() {
-    return rules.acceptsCorrections() && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
+    return rules.acceptsCorrections()
+        && exchange.leases().stream().anyMatch(lease -> lease.expectedVersion().isPresent());
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.
@@ -225,14 +235,18 @@ history = overlay.history();
   private Reason reasonForEnd(DecodedLease end, LeaseRecord existing) {
     Reason reported = reportedReason(end);
     boolean hasExpired = reported == Reason.EXPIRED && expiry(existing) <= now;
-    return rules.checksAssumedEndReasons() && end.isReasonAssumed() && !hasExpired ? Reason.ENDED : reported;
+    return rules.checksAssumedEndReasons() && end.isReasonAssumed() && !hasExpired
+        ? Reason.ENDED
+        : reported;
   }
 
   /** Ends the period of a lease that the exchange ends, at the most exact time that is known. */
   void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
     DecodedLease end = decision.update();
     Reason reason = reasonForEnd(end, existing);
-    if (!rules.usesReportedEndTimes()) { history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason); } else if (decision.verdict().overrules() && end.endedAt() == 0) {
+    if (!rules.usesReportedEndTimes()) {
+      history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+    } else if (decision.verdict().overrules() && end.endedAt() == 0) {
       endBackdated(holder, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // The reported end is before the stored CLT, so it belongs to an earlier period. This period

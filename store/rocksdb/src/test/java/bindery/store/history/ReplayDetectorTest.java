@@ -3,21 +3,23 @@ package bindery.store.history;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.log.v1.BeginSync;
-import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
 import bindery.log.v1.Settings;
 import bindery.model.Duid;
 import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that history lists a second grant with the same CLT, but not a replay of the first. */
-final class ReplayFilterTest extends TimelineTestBase {
-  ReplayFilterTest(@TempDir Path directory) {
+final class ReplayDetectorTest extends TimelineTestBase {
+  ReplayDetectorTest(@TempDir Path directory) {
     super(directory);
   }
 
@@ -61,10 +63,7 @@ final class ReplayFilterTest extends TimelineTestBase {
     confirm(kea, 0, confirmed);
     purgeAt(500);
 
-    send(
-        kea,
-        500,
-        Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build());
+    send(kea, 500, BEGIN_REPLAY);
     send(kea, 500, at(10, X).fromKea().put(P, 4_000, 4_000).item());
     send(kea, 500, at(10, X).fromKea().end(P).item());
     send(kea, 500, END_SYNC);
@@ -72,6 +71,57 @@ final class ReplayFilterTest extends TimelineTestBase {
     confirm(kea, 500, 600);
 
     assertThat(periods(1, 599)).containsExactly("X 10.." + released + " RELEASED");
+    assertThat(periods(300, 300)).isEmpty();
+    assertThat(unknown(300, 300)).as("doubt about a second grant").hasSize(released <= 12 ? 1 : 0);
+  }
+
+  @Test
+  void outdatedImport_ofAReleasedLease_namesNoCertainHolder() {
+    ApplyFixture.Feed kea = start();
+    cluster.settings(Settings.newBuilder().setRetainEndedSeconds(60).setRetainHistorySeconds(DAY));
+    send(kea, 10, at(10, X).put(P).item());
+    send(kea, 30, at(30, X).end(P).item());
+    purgeAt(500);
+    send(cluster.feed("kea", "import"), 500, at(10, X).put(P).copy().item());
+    confirm(kea, 0, 600);
+
+    assertThat(unknown(1, 599)).containsExactly("END_UNKNOWN 31..599");
+    assertThat(unknown(300, 300)).hasSize(1);
+  }
+
+  @Test
+  void replay_afterTheRealEndWasPurged_namesNoCertainHolder() {
+    ApplyFixture.Feed kea = start();
+    cluster.settings(Settings.newBuilder().setRetainEndedSeconds(400));
+    grantAndRelease(kea, X, 10, 60);
+    confirm(kea, 0, 496);
+    purgeAt(500);
+    resync(kea, 500, at(10, X).put(P), at(10, X).end(P));
+    confirm(kea, 500, 600);
+
+    assertThat(unknown(300, 300)).containsExactly("END_UNKNOWN 300..300");
+  }
+
+  // A search of the earlier records for each period would exceed the budget of a lookup.
+  @Test
+  @Tag("slow")
+  void clientThatFlapsAllDay_importedAndReplayed_doesNotTruncateALookup() {
+    ApplyFixture.Feed kea = start();
+    cluster.settings(
+        Settings.newBuilder().setRetainEndedSeconds(60).setRetainHistorySeconds(9 * DAY));
+    ExchangeBuilder[] journal =
+        LongStream.range(1, DAY / 60)
+            .boxed()
+            .flatMap(minute -> Stream.of(at(60 * minute, X).put(P), at(60 * minute, X).end(P)))
+            .toArray(ExchangeBuilder[]::new);
+    resync(kea, DAY, journal);
+    purgeAt(2 * DAY);
+    resync(kea, 2 * DAY, journal);
+
+    assertThat(timeline(IN_P, 0, 2 * DAY).isTruncated()).isFalse();
+    assertThat(periods(0, 2 * DAY)).hasSize(journal.length / 2);
+    assertThat(timeline(IN_P, DAY + 9, DAY + 9).isTruncated()).isFalse();
+    assertThat(periods(DAY + 9, DAY + 9)).isEmpty();
   }
 
   @Test
