@@ -93,6 +93,7 @@ final class LookupBench implements Callable<Integer> {
             () -> CompletableFuture.completedStage(new ReadPoint(0, 0, System.nanoTime())),
             () -> false,
             view -> Map.of(),
+            view -> List.of(),
             Duration.ZERO,
             Map::of));
   }

@@ -155,7 +155,27 @@ final class HistoryReport {
     if (!timeline.isTruncated()) {
       response.addAllVacant(uncovered(range, covered));
     }
-    return response.setSummary(summary(timeline));
+    response.setSummary(summary(timeline));
+    warnOfDuplicateFeeders(response);
+    return response;
+  }
+
+  // The feeder that has the name keeps confirming even if the other host serves the clients. The
+  // time stays certain, because a forgotten copy of a host would otherwise hide all history.
+  private void warnOfDuplicateFeeders(LeaseHistoryResponse.Builder response) {
+    for (String source : snapshot.sourcesWithDuplicateFeeder()) {
+      if (response.getVacantCount() > 0
+          || response.getPeriodsList().stream()
+              .anyMatch(period -> period.getSourcesList().contains(source))) {
+        response
+            .getSummaryBuilder()
+            .addWarnings(
+                "two feeders of source "
+                    + source
+                    + " use the same name, so this history may lack what the second one's server"
+                    + " granted (see bindery status)");
+      }
+    }
   }
 
   private Range parseRange(LeaseHistoryRequest request) {
@@ -379,6 +399,7 @@ final class HistoryReport {
               + LevelRules.firstLevelThat(LevelRules::provesHistory)
               + " on; run bindery upgrade finalize");
     }
+    HolderChangeWarning.findLineChange(timeline.periods()).ifPresent(summary::addWarnings);
     return summary.build();
   }
 }

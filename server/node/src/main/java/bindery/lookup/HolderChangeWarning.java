@@ -3,17 +3,19 @@ package bindery.lookup;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.history.ClientLine;
 import bindery.store.history.LeaseTimeline.Period;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Warns if a small error in the time of an abuse report would change who held the address. Times
- * are seconds since 2000.
+ * Warns if a small error in the time of an abuse report would change who held the address, or if
+ * one DUID may stand for two subscribers. Times are seconds since 2000.
  */
 final class HolderChangeWarning {
   private static final long MINUTE = 60;
@@ -42,6 +44,24 @@ final class HolderChangeWarning {
                     + (isSecond
                         ? ", within a minute of this time; check the clock that the time comes from"
                         : "; you need the exact second to name a subscriber"));
+  }
+
+  /** Warns if a client had one lease on several lines. The periods are sorted by their start. */
+  static Optional<String> findLineChange(List<Period> periods) {
+    Map<Holding, ClientLine> lines = new HashMap<>();
+    for (Period period : periods) {
+      if (period.line().isKnown()) {
+        ClientLine before =
+            lines.put(new Holding(period.lease(), period.binding().client()), period.line());
+        if (before != null && !before.isSameLine(period.line())) {
+          return Optional.of(
+              "the holder's line changed at "
+                  + LeaseColumns.time(DhcpTime.toUnixSeconds(period.since()))
+                  + "; the same DUID on another line can be another subscriber");
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns when clients got or lost a lease. A client that only moves keeps its lease. */

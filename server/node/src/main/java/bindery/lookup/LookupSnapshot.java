@@ -18,11 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 
 /** Holds the snapshot that one lookup reads, with its time and its link and source names. */
 final class LookupSnapshot implements AutoCloseable {
   private final StoreView view;
   private final String node;
+  private final Function<StoreView, List<String>> duplicateFeeders;
   private final long now;
   private final Topology topology;
   private final List<Source> sources;
@@ -33,6 +35,7 @@ final class LookupSnapshot implements AutoCloseable {
     this.view = view;
     view.setReadTime(barrierMillis, barrierMillis);
     node = context.node();
+    duplicateFeeders = context.duplicateFeeders();
     // The snapshot may contain entries that are later than the barrier.
     now = DhcpTime.ofUnixMillis(Math.max(view.clusterTimeMillis(), barrierMillis));
     topology = view.topology();
@@ -106,6 +109,10 @@ final class LookupSnapshot implements AutoCloseable {
         .map(id -> sourceNames.getOrDefault(id, ""))
         .filter(name -> !name.isEmpty())
         .toList();
+  }
+
+  List<String> sourcesWithDuplicateFeeder() {
+    return duplicateFeeders.apply(view);
   }
 
   LookupSummary.Builder summary() {

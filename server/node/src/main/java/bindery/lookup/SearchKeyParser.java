@@ -30,12 +30,13 @@ final class SearchKeyParser {
   private static final Pattern IPV4 =
       Pattern.compile("(?i)(::ffff:)?\\d{1,3}(\\.\\d{1,3}){3}([/:]\\d+)?");
 
+  private static final Ipv6Prefix IPV4_MAPPED = Ipv6Prefix.parse("::ffff:0:0/96");
   // An address as it appears in logs and in the output of ip.
   private static final Pattern BRACKETED = Pattern.compile("\\[(.*)](:\\d+)?");
   private static final Pattern ADDRESS = Pattern.compile("([^%/]+)(?:%[^/]+)?(?:/(\\d{1,3}))?");
 
   private static final Pattern ADDRESS_LIKE =
-      Pattern.compile("::|^\\[?[23f]\\p{XDigit}{3}:\\p{XDigit}{1,4}:");
+      Pattern.compile("(?i)::|\\[:]|\\.ip6\\.arpa|^\\[?[23f]\\p{XDigit}{3}:\\p{XDigit}{1,4}:");
   private static final Pattern WIDE_GROUP = Pattern.compile("\\p{XDigit}{3}");
   private static final Pattern ENTERPRISE = Pattern.compile("(0|[1-9]\\d{0,9}|\\*):(.+)");
 
@@ -77,22 +78,35 @@ final class SearchKeyParser {
   static Ipv6Prefix parseAddress(String typed) {
     String text = clean(typed, "address");
     refuseIpv4(text);
-    return findPrefix(text)
-        .orElseThrow(
-            () ->
-                LookupException.invalid(
-                    "not an IPv6 address or prefix: \""
-                        + IdentifierText.shorten(text)
-                        + "\" (expected for example 2001:db8::1 or 2001:db8:100::/56)"));
+    return findPrefix(text).orElseThrow(() -> notAnAddress(text));
   }
 
-  /** Throws if a text that matched nothing is an IPv4 address or a mistyped IPv6 address. */
+  /**
+   * Throws if a text that matched nothing is an IPv4 address or a mistyped IPv6 address, or has
+   * other text around an IPv6 address.
+   */
   static void refuseBadAddress(String typed) {
     String text = IdentifierText.strip(typed);
-    refuseIpv4(text);
-    if (ADDRESS_LIKE.matcher(text).find() && addressesAndClients(text).isEmpty()) {
-      var unused = parseAddress(text);
+    if (isIpv4(text)) {
+      throw ipv4Address(text);
     }
+    if (!addressesAndClients(text).isEmpty()) {
+      return;
+    }
+    if (ADDRESS_LIKE.matcher(text).find() || EmbeddedAddressFinder.find(text).isPresent()) {
+      throw notAnAddress(text);
+    }
+  }
+
+  private static LookupException notAnAddress(String text) {
+    return LookupException.invalid(
+        "not an IPv6 address or prefix: \""
+            + IdentifierText.shorten(text)
+            + "\" (expected "
+            + EmbeddedAddressFinder.find(text)
+                .map(address -> "only the address; did you mean " + address + "?")
+                .orElse("for example 2001:db8::1 or 2001:db8:100::/56")
+            + ")");
   }
 
   private static String clean(String typed, String name) {
@@ -124,14 +138,23 @@ final class SearchKeyParser {
 
   private static void refuseIpv4(String text) {
     if (IPV4.matcher(text).matches()) {
-      throw LookupException.invalid(
-          text + " is an IPv4 address, but Bindery stores only DHCPv6 leases");
+      throw ipv4Address(text);
     }
   }
 
+  private static LookupException ipv4Address(String text) {
+    return LookupException.invalid(
+        text + " is an IPv4 address, but Bindery stores only DHCPv6 leases");
+  }
+
+  // A dual-stack server logs its IPv4 clients as mapped addresses.
+  private static boolean isIpv4(String text) {
+    return IPV4.matcher(text).matches()
+        || findPrefix(text).filter(IPV4_MAPPED::contains).isPresent();
+  }
+
   private static List<SearchKey> parseAny(String text) {
-    List<SearchKey> keys =
-        IPV4.matcher(text).matches() ? new ArrayList<>() : addressesAndClients(text);
+    List<SearchKey> keys = isIpv4(text) ? new ArrayList<>() : addressesAndClients(text);
     if (keys.size() == 1 && keys.get(0) instanceof SearchKey.ByPrefix) {
       return keys;
     }

@@ -316,6 +316,7 @@ public final class Node implements AutoCloseable {
             new ReplicaReadBarrier(replica),
             () -> stats.answers.size() > 0 || replica.applyLag().entries() > 0,
             view -> SourceDiagnostics.lookupWarnings(view, FeederActivity.of(replica)),
+            view -> SourceDiagnostics.sourcesWithDuplicateFeeder(view, FeederActivity.of(replica)),
             LeaseLookup.CONFIRMATION_WAIT,
             replica::collectLastQueries));
   }

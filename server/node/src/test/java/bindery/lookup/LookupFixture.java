@@ -9,6 +9,7 @@ import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
+import bindery.v1.FeederConnection;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.LeasesResponse;
@@ -18,6 +19,7 @@ import bindery.v1.RequestorQuery;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -35,6 +37,7 @@ final class LookupFixture implements AutoCloseable {
   final LookupLimits limits = new LookupLimits();
   final LeaseLookup lookup;
   final Map<String, CompletableFuture<List<RequestorQuery>>> lastQueries = new HashMap<>();
+  final List<FeederConnection> connections = new ArrayList<>();
   volatile ReadBarrier barrier;
 
   /** What the nodes report about the feeders of the first source. */
@@ -53,12 +56,16 @@ final class LookupFixture implements AutoCloseable {
             store::view,
             () -> barrier.barrier(),
             () -> false,
-            view ->
-                SourceDiagnostics.lookupWarnings(
-                    view, new FeederActivity(NodeReport.newBuilder().addSources(feeders).build())),
+            view -> SourceDiagnostics.lookupWarnings(view, activity()),
+            view -> SourceDiagnostics.sourcesWithDuplicateFeeder(view, activity()),
             confirmationWait,
             () -> lastQueries);
     lookup = new LeaseLookup(context, limits);
+  }
+
+  private FeederActivity activity() {
+    return new FeederActivity(
+        NodeReport.newBuilder().addSources(feeders).addAllClusterConnections(connections).build());
   }
 
   static LookupFixture open(Path directory) {

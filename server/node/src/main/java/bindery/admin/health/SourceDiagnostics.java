@@ -84,6 +84,15 @@ public final class SourceDiagnostics {
     return texts;
   }
 
+  /** Returns the names of the sources that have the warning {@code duplicate-feeder}. */
+  public static List<String> sourcesWithDuplicateFeeder(StoreView view, FeederActivity activity) {
+    return warningsFor(view, activity).stream()
+        .filter(warning -> warning.kind() == SourceWarning.Kind.DUPLICATE_FEEDER)
+        .map(warning -> warning.sources().get(0))
+        .distinct()
+        .toList();
+  }
+
   private void add(SourceWarning.Kind kind, String source, String problem, String evidence) {
     warnings.add(SourceWarning.of(kind, List.of(source), "", problem, evidence));
   }

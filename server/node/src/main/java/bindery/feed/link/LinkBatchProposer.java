@@ -52,7 +52,10 @@ final class LinkBatchProposer {
     ChangeLinks.Builder batch = nextBatch();
     linksChanged.ifPresent(batch::setExpectedLinksChanged);
     Command command =
-        Command.newBuilder().setLevel(LevelRules.firstLevelThat(LevelRules::changesLinksInBatches)).setChangeLinks(batch).build();
+        Command.newBuilder()
+            .setLevel(LevelRules.firstLevelThat(LevelRules::changesLinksInBatches))
+            .setChangeLinks(batch)
+            .build();
     var unused =
         proposer
             .propose(command)
