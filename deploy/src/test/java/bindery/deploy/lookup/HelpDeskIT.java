@@ -87,7 +87,7 @@ final class HelpDeskIT {
         cluster
             .node(1)
             .startFeeder("kea1", "kea-csv", file.toString(), "--follow", "--source=kea1");
-    awaitExitCode(4, "lease", "history", PREFIX, "--at=now");
+    awaitExitCode(4, "lease", "history", "2001:db8:a::77", "--at=now");
     abuse = Instant.now();
     Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     tab =
