@@ -29,9 +29,12 @@ final class NextLevel {
 
   private static final List<Edit> EDITS =
       List.of(
-          new Edit("Schema.java", "int LEVEL_SUPPORTED = 9;", "int LEVEL_SUPPORTED = 10;"),
+          new Edit("Schema.java", "int LEVEL_SUPPORTED = ", "int LEVEL_SUPPORTED = 1 + "),
           new Edit("Schema.java", "int ROW_FORMAT_NEWEST = 1;", "int ROW_FORMAT_NEWEST = 2;"),
-          new Edit("Schema.java", "return ROW_FORMAT_NEWEST;", "return level < 10 ? 1 : 2;"),
+          new Edit(
+              "Schema.java",
+              "return ROW_FORMAT_NEWEST;",
+              "return level < LEVEL_SUPPORTED ? 1 : 2;"),
           new Edit("BindingCodec.java", "void writeLease(", "void writeLease(int format, "),
           new Edit("BindingCodec.java", "      writeLease(", "      writeLease(format, "),
           new Edit(

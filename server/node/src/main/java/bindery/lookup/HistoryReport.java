@@ -371,6 +371,10 @@ final class HistoryReport {
               interval(
                   UnknownInterval.Reason.END_UNKNOWN,
                   "the lease ended at an unknown time in between");
+          case ON_HOLD ->
+              interval(
+                  UnknownInterval.Reason.END_UNKNOWN,
+                  "a resync omitted the lease, so it may have ended in between");
           case LATE_UPDATE ->
               interval(UnknownInterval.Reason.LATE_UPDATE, "an update arrived after a newer one");
         };

@@ -250,7 +250,9 @@ final class HistoryLookupTest {
   void history_ofAnUnconfirmedTime_waitsForTheFeeder(@TempDir Path directory) throws Exception {
     try (LookupFixture own =
         new LookupFixture(
-            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")), Duration.ofMinutes(2))) {
+            QueryStoreFixture.open(directory)
+                .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")),
+            Duration.ofMinutes(2))) {
       own.store.feed(grant(ALICE, "2001:db8:a::9")).heartbeat().at(START + 10).tick();
       AtomicInteger reads = new AtomicInteger();
       own.barrier =

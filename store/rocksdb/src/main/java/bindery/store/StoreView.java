@@ -18,8 +18,10 @@ import bindery.store.apply.job.RetentionPurge;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.RelayLinks;
 import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.apply.source.PendingJobs;
 import bindery.store.apply.source.SourceLiveness;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.history.HistoryCursor;
 import bindery.store.history.LeaseTimeline;
@@ -507,22 +509,23 @@ public final class StoreView implements AutoCloseable {
   public LeaseTimeline timeline(Ipv6Prefix target, long from, long to) {
     PinnedSnapshot snapshot = pin();
     try {
-      return new TimelineReader(
-              snapshot.reader(), sources(), reportedClocks(), time, timelineMemory)
-          .read(target, from, to);
+      return timelineReader(snapshot.reader()).read(target, from, to);
     } finally {
       snapshot.release();
     }
+  }
+
+  private TimelineReader timelineReader(RowReader reader) {
+    HoldDoubts doubts = new HoldDoubts(reader, new SweepHolds(reader), rules(), time.second());
+    return new TimelineReader(
+        reader, sources(), reportedClocks(), doubts::isInDoubt, time, timelineMemory);
   }
 
   /** Returns a reader for the timeline of the matching periods, valid while this view is open. */
   public SubscriberTimelineReader subscriberTimeline(Predicate<LeaseTimeline.Period> filter) {
     PinnedSnapshot snapshot = pin();
     try {
-      return new SubscriberTimelineReader(
-          snapshot,
-          new TimelineReader(snapshot.reader(), sources(), reportedClocks(), time, timelineMemory),
-          filter);
+      return new SubscriberTimelineReader(snapshot, timelineReader(snapshot.reader()), filter);
     } finally {
       snapshot.release();
     }

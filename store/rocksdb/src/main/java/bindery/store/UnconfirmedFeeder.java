@@ -3,6 +3,7 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
 import bindery.log.v1.Source;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.model.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,6 +50,6 @@ public record UnconfirmedFeeder(String name, long seconds) {
 
   private static boolean isSweeping(StoreView view, Source source) {
     return view.jobs().stream()
-        .anyMatch(job -> job.getSweep().getSource().equals(source.getName()));
+        .anyMatch(job -> HoldDoubts.blocksConfirmations(job, source.getId(), view.rules()));
   }
 }

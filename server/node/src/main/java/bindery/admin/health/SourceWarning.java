@@ -142,8 +142,8 @@ public record SourceWarning(
         "sweep-held",
         Missing.NOTHING,
         "Check whether the DHCP server has lost its leases (bindery lease export --output kea-csv"
-            + " writes a lease file for Kea). The history of all the source's leases is unknown"
-            + " until the hold ends. When the active clients have renewed"
+            + " writes a lease file for Kea). The history of each lease on hold is unknown"
+            + " from its last renewal. When the active clients have renewed"
             + " (docs/troubleshoot.md#when-to-accept-a-sweep), remove the rest with: bindery"
             + " source accept-sweep {source}");
 

@@ -27,6 +27,7 @@ import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.ForcedResync;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.apply.source.PendingJobs;
 import bindery.store.apply.source.SweepHolds;
 import bindery.store.apply.source.SyncMarks;
@@ -249,7 +250,7 @@ final class FeedEntryApplier {
   }
 
   private boolean isSweeping(Source.Builder source) {
-    return jobs.find(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId())
+    return jobs.find(job -> HoldDoubts.blocksConfirmations(job, source.getId(), rules))
         .map(Job::getSweep)
         .filter(sweep -> sweep.getPhase() != Sweep.Phase.SWEEPING || !sweep.getIsEmpty())
         .isPresent();
@@ -425,24 +426,36 @@ final class FeedEntryApplier {
         (rules.storesMarks() && FeederSessions.isNew(source))
             || (rules.countsLeases() && part.overlay().counts().areAllMarked(source.getId()));
     markFed(source);
+    Sweep.Builder sweep = newSweep(source, feeder, isCounted);
     boolean keepsHold = rules.keepsHolds() && !isCounted;
     jobs.removeIf(
         job ->
             job.hasSweep()
                 && job.getSweep().getSourceId() == source.getId()
                 && !(keepsHold && SweepHolds.isHold(job)));
-    var unused =
-        jobs.add(
-            Job.newBuilder()
-                .setSweep(
-                    Sweep.newBuilder()
-                        .setSource(source.getName())
-                        .setSourceId(source.getId())
-                        .setGeneration(feeder.getSyncGeneration())
-                        .setPhase(isCounted ? Sweep.Phase.SWEEPING : Sweep.Phase.COUNTING)
-                        .setIsEmpty(rules.storesMarks())));
+    var unused = jobs.add(Job.newBuilder().setSweep(sweep));
     startMarkingIfNeeded(source);
     return null;
+  }
+
+  private Sweep.Builder newSweep(Source.Builder source, Feeder.Builder feeder, boolean isCounted) {
+    Sweep.Builder sweep =
+        Sweep.newBuilder()
+            .setSource(source.getName())
+            .setSourceId(source.getId())
+            .setGeneration(feeder.getSyncGeneration())
+            .setPhase(isCounted ? Sweep.Phase.SWEEPING : Sweep.Phase.COUNTING)
+            .setIsEmpty(rules.storesMarks());
+    if (rules.doubtsLeasesOnHold()) {
+      sweep.setResyncEnded(time.unixSeconds());
+      // This sweep replaces an approved one, whose remaining leases must stay in doubt.
+      jobs.find(
+              job ->
+                  job.getSweep().getIsApproved() && job.getSweep().getSourceId() == source.getId())
+          .ifPresent(
+              job -> sweep.setIsApproved(true).setResyncEnded(job.getSweep().getResyncEnded()));
+    }
+    return sweep;
   }
 
   private static ItemResult.Builder rejected(RejectReason reason, String message) {

@@ -22,7 +22,9 @@ import bindery.store.apply.job.JobCommandApplier;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.ForcedResync;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.apply.source.LeaseCounts;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.apply.source.SyncMarks;
 import bindery.store.history.HistoryBuffer;
 import bindery.store.history.HistoryCoverage;
@@ -269,6 +271,15 @@ public final class LogEntryApplier {
       batch.delete(ColumnFamily.SOURCE, key);
       Source source = MetaRowCodec.parseSource(row);
       SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
+      if (rules.doubtsLeasesOnHold()) {
+        // The removal deletes the job and the marks that show which leases are in doubt.
+        new SweepHolds(reader)
+            .findHeldOrApproved(source.getId())
+            .ifPresent(
+                job ->
+                    gaps.addMissed(
+                        source, HoldDoubts.omittedAt(job.getSweep(), time.unixSeconds())));
+      }
       gaps.onRemoved(source);
       gaps.writeTo(batch);
       SyncMarks.deleteAll(reader, batch, source.getId());

@@ -55,7 +55,8 @@ import java.util.Set;
  *   <li>Another feeder may update the lease. That update simply counts as the later one.
  *   <li>A sweep may remove the lease. The store detects this by {@code sweep_steps}, and the batch
  *       must be resent.
- *   <li>A lease on hold may end without a sweep, so an exchange that reports one is not replaced.
+ *   <li>A lease on hold may end without a sweep, and history records its return, so an exchange
+ *       that reports one is not replaced.
  * </ul>
  *
  * <p>A few exchanges are never replaced, so that every node's {@code SourceObserver} still sees
@@ -173,7 +174,9 @@ public final class UnchangedDetector {
 
   private void mark(LeaseKey lease) {
     CompactLeaseList.append(marked, lease);
-    marksLeaseOnHold |= holds.isAnyMonitored() && holds.mayBeOnHold(source.getId(), lease);
+    marksLeaseOnHold |=
+        (rules.doubtsLeasesOnHold() || holds.isAnyMonitored())
+            && holds.mayBeOnHold(source.getId(), lease);
   }
 
   // An exchange with a grant time or CLT in the future is never replaced. The rules treat such a

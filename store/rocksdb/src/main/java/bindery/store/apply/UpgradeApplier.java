@@ -1,11 +1,15 @@
 package bindery.store.apply;
 
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Link;
+import bindery.log.v1.Source;
 import bindery.store.apply.job.JobCommandApplier;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.SweepHolds;
 import bindery.store.history.HistoryCoverage;
+import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
@@ -41,7 +45,27 @@ record UpgradeApplier(
         || before.provesHistory() != after.provesHistory()) {
       HistoryCoverage.startTimeline(reader, batch, time);
     }
+    if (!before.doubtsLeasesOnHold() && after.doubtsLeasesOnHold()) {
+      recordGapsOfHolds(after);
+    }
     batch.put(MetaKey.LEVEL, after.level());
+  }
+
+  // The next confirmation covers the time of a hold, but earlier levels recorded no doubt for the
+  // leases that have already left it.
+  private void recordGapsOfHolds(LevelRules rules) {
+    SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
+    SweepHolds holds = new SweepHolds(reader);
+    for (Source source : FeederSessions.readSources(reader)) {
+      if (holds.find(source.getId()).isPresent()) {
+        source.getFeedersList().stream()
+            .filter(Feeder::hasCoverage)
+            .mapToLong(feeder -> feeder.getCoverage().getAccountedUntil())
+            .min()
+            .ifPresent(since -> gaps.addMissed(source, since));
+      }
+    }
+    gaps.writeTo(batch);
   }
 
   // Earlier levels did not reset the markers of CarriedIdTracker when a source was removed.

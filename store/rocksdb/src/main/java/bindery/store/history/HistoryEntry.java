@@ -4,6 +4,7 @@ import bindery.log.v1.EndedPeriods;
 import bindery.log.v1.HistoryRecord;
 import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
+import bindery.log.v1.TimeOnHold;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
@@ -101,6 +102,11 @@ public record HistoryEntry(HistoryRecord record) {
         LateUpdate late = record.getLate();
         return List.of(
             new LeaseKey(LeaseKey.Kind.of(late.getKind()), Topology.of(late.getPrefix())));
+      }
+      if (record.hasOnHold()) {
+        TimeOnHold time = record.getOnHold();
+        return List.of(
+            new LeaseKey(LeaseKey.Kind.of(time.getKind()), Topology.of(time.getPrefix())));
       }
       return periods().stream()
           .map(

@@ -6,6 +6,7 @@ import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
+import bindery.log.v1.TimeOnHold;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +50,7 @@ public final class HistoryWriter {
   private final long now;
   private final LevelRules rules;
   private final Supplier<SourceClocks> clocks;
+  private final Predicate<LeaseRecord> isOnHold;
   private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
   private final List<Finished> finished = new ArrayList<>();
   private final List<byte[]> purged = new ArrayList<>();
@@ -56,8 +59,17 @@ public final class HistoryWriter {
 
   private record Finished(long time, HistoryRecord record) {}
 
+  /**
+   * Creates a writer. {@code isOnHold} tests whether only a hold keeps a lease, which it gets in
+   * cluster time.
+   */
   public HistoryWriter(
-      RowReader reader, LevelRules rules, ClusterTime time, Supplier<SourceClocks> clocks) {
+      RowReader reader,
+      LevelRules rules,
+      ClusterTime time,
+      Supplier<SourceClocks> clocks,
+      Predicate<LeaseRecord> isOnHold) {
+    this.isOnHold = isOnHold;
     this.clocks = clocks;
     this.reader = reader;
     now = time.second();
@@ -90,7 +102,8 @@ public final class HistoryWriter {
   }
 
   /**
-   * Ends the current period of a lease at an unknown time between two others.
+   * Ends the current period of a lease at an unknown time between two others. A lease on hold may
+   * have ended as early as its CLT.
    *
    * @param earliest ignored below level 6
    */
@@ -122,12 +135,53 @@ public final class HistoryWriter {
             .setHostname(lease.hostname())
             .setSource(rules.recordsPeriodSource() ? lease.firstSource() : 0)
             .setLineAssumed(lease.isLineAssumed());
-    if (isUncertain) {
+    if (lease.cltt() < Math.min(earliest, until - 1) && isOnHold.test(lease)) {
+      period.setCertainUntil(DhcpTime.toUnixSeconds(lease.cltt()));
+    } else if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
     }
     if (rules.recordsAllSources() && lease.holders().size() > 1) {
       period.addAllOtherSources(otherSources(lease)).setLifetime(lifetime(lease));
     }
+  }
+
+  /** Returns true if only a hold keeps the lease, and its period is not recorded yet. */
+  public boolean hasPeriodOnHold(LeaseRecord stored) {
+    if (!rules.doubtsLeasesOnHold()) {
+      return false;
+    }
+    LeaseRecord lease = clocks.get().toClusterTime(stored);
+    return lease.hasOpenPeriod(now) && isOnHold.test(lease);
+  }
+
+  /**
+   * Records the unknown time of a lease on hold that a source reports again. Call this before the
+   * lease is changed or marked. Its period continues, because a new one would count as a later
+   * grant, and end the prefixes on hold inside it.
+   */
+  public void onReported(LeaseRecord stored) {
+    if (!hasPeriodOnHold(stored)) {
+      return;
+    }
+    LeaseRecord lease = clocks.get().toClusterTime(stored);
+    long until = Math.min(now - 1, lease.validEnd());
+    if (lease.cltt() < until) {
+      TimeOnHold.Builder time =
+          TimeOnHold.newBuilder()
+              .setKind(lease.key().kind().code())
+              .setPrefix(prefix(lease.key()))
+              .setSince(DhcpTime.toUnixSeconds(lease.cltt() + 1))
+              .setUntil(DhcpTime.toUnixSeconds(until));
+      add(now, HistoryRecord.newBuilder().setOnHold(time).build());
+    }
+  }
+
+  /** Records the period of an expired lease, and returns the lease without an open period. */
+  public LeaseRecord endExpired(BindingRecord binding, LeaseRecord lease) {
+    long expiry = clocks.get().toClusterTime(lease).validEnd();
+    endPeriod(binding, lease, expiry, lease.cltt(), LeasePeriod.Reason.EXPIRED);
+    finishChange();
+    return startPeriod(lease, expiry);
   }
 
   static List<Integer> otherSources(LeaseRecord lease) {

@@ -208,7 +208,9 @@ public record LeaseTimeline(
       /** A lease ended at some time in the interval. */
       END_UNKNOWN,
       /** An update arrived after a newer one. */
-      LATE_UPDATE
+      LATE_UPDATE,
+      /** The lease was on hold, and has not ended. */
+      ON_HOLD
     }
   }
 }

@@ -97,6 +97,11 @@ public sealed class SourceGapLog permits Level5GapLog {
     new CoverageTracker(this, time).onSourceRemoved(source);
   }
 
+  /** Makes the history of all the source's leases unknown from that time until now. */
+  public void addMissed(Source source, long since) {
+    add(source, Reason.MISSED, since, now);
+  }
+
   void add(SourceOrBuilder source, Reason reason, long since, long until) {
     closed.add(gap(source, reason, since).toBuilder().setUntil(until).build());
   }

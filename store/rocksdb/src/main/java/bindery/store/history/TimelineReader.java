@@ -4,6 +4,7 @@ import bindery.log.v1.EndedPeriods;
 import bindery.log.v1.LateUpdate;
 import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.Source;
+import bindery.log.v1.TimeOnHold;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
@@ -53,6 +54,7 @@ public final class TimelineReader {
 
   private final RowReader reader;
   private final SourceClocks clocks;
+  private final Predicate<LeaseRecord> isOnHold;
   private final SourceCoverage coverage;
   private final long now;
   private final long lastGapEnd;
@@ -70,6 +72,7 @@ public final class TimelineReader {
   /**
    * Reads from a snapshot that the caller holds, with that snapshot's sources and cluster time.
    *
+   * @param isOnHold tests whether only a hold keeps a lease, which it gets in cluster time
    * @param memory receives the estimated heap bytes of the timeline as it grows. It may block or
    *     throw, and returns false to truncate the timeline
    */
@@ -77,10 +80,12 @@ public final class TimelineReader {
       RowReader reader,
       List<Source> sources,
       SourceClocks clocks,
+      Predicate<LeaseRecord> isOnHold,
       ClusterTime time,
       LongPredicate memory) {
     this.memory = memory;
     this.clocks = clocks;
+    this.isOnHold = isOnHold;
     this.reader = reader;
     now = time.second();
     rules = MetaRowCodec.readRules(reader);
@@ -113,9 +118,11 @@ public final class TimelineReader {
     for (LeaseKey lease : leases) {
       LeaseScan scan = scan(lease, filter, earliestEnd, to);
       List<Period> ofLease = PeriodOverlaps.trimRepeats(scan.found, now);
-      doubts.addAll(scan.unknown);
-      // A lookup of a time up to the last gap reads all later records, so their order does not matter.
-PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastGapEnd + 1, now).ifPresent(doubts::add));
+      doubts.addAll(scan.doubts());
+      // A lookup of a time up to the last gap reads all later records, so their order does not
+      // matter.
+      PeriodOverlaps.recordedLate(ofLease, filter)
+          .forEach(doubt -> doubt.within(lastGapEnd + 1, now).ifPresent(doubts::add));
       doubts.addAll(PeriodOverlaps.contradictions(ofLease, filter, now));
       for (Period period : ofLease) {
         if (!filter.test(period)) {
@@ -225,8 +232,9 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
    */
   private final class LeaseScan {
     final List<Period> found = new ArrayList<>();
-    // The doubts about the periods that match the filter.
-    final List<Unknown> unknown = new ArrayList<>();
+    private final List<Unknown> unknown = new ArrayList<>();
+    // The parts of the range that the lease spent on hold.
+    private final List<Unknown> timesOnHold = new ArrayList<>();
     // The scan reads all records from this time on.
     long start;
     private final LeaseKey lease;
@@ -249,10 +257,18 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
       // Up to the last gap, cluster time may have been wrong, so records may be out of order.
       boolean isInOrder = lastGapEnd < from;
       try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
-        while (index.next() && hasBudget(found.size()) && fits(foundHeapBytes + replays.heapBytes())) {
+        while (index.next()
+            && hasBudget(found.size())
+            && fits(foundHeapBytes + replays.heapBytes())) {
           byte[] row = record(index.key());
           long recordedAt = HistoryKeys.time(index.key());
-          for (Period period : recorded(HistoryEntry.decode(row), lease::equals)) {
+          HistoryEntry entry = HistoryEntry.decode(row);
+          if (entry.record().hasOnHold()) {
+            TimeOnHold time = entry.record().getOnHold();
+            addTimeOnHold(
+                DhcpTime.ofUnixSeconds(time.getSince()), DhcpTime.ofUnixSeconds(time.getUntil()));
+          }
+          for (Period period : recorded(entry, lease::equals)) {
             if (isInOrder && recordedAt >= from && period.firstSeen() > to) {
               return true;
             }
@@ -276,7 +292,8 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
     }
 
     private boolean addStored() {
-      Period period = current(lease).filter(stored -> overlaps(stored, from, to)).orElse(null);
+      Period period =
+          current(lease, this).filter(stored -> overlaps(stored, from, to)).orElse(null);
       if (period == null) {
         return true;
       }
@@ -297,6 +314,25 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
       try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
         return !index.next() || HistoryKeys.time(index.key()) >= readFrom;
       }
+    }
+
+    void addTimeOnHold(long since, long until) {
+      new Unknown(Unknown.Reason.ON_HOLD, "", since, until)
+          .within(from, Math.min(to, now))
+          .ifPresent(timesOnHold::add);
+    }
+
+    /** Returns the doubts about the periods that match the filter. */
+    List<Unknown> doubts() {
+      List<Unknown> all = new ArrayList<>(unknown);
+      for (Unknown time : Unknown.merge(timesOnHold)) {
+        if (found.stream()
+            .anyMatch(
+                period -> overlaps(period, time.since(), time.until()) && filter.test(period))) {
+          all.add(time);
+        }
+      }
+      return all;
     }
 
     private void add(Period period, Verdict verdict) {
@@ -438,7 +474,7 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
   }
 
   /** Returns the period of a lease that is still in a binding, whether live or expired. */
-  private Optional<Period> current(LeaseKey key) {
+  private Optional<Period> current(LeaseKey key, LeaseScan scan) {
     BindingKey owner = reader.owner(key);
     if (owner == null) {
       return Optional.empty();
@@ -463,6 +499,9 @@ PeriodOverlaps.recordedLate(ofLease, filter).forEach(doubt -> doubt.within(lastG
     }
     if (!lease.hasOpenPeriod(now)) {
       return Optional.empty();
+    }
+    if (isOnHold.test(lease)) {
+      scan.addTimeOnHold(lease.cltt() + 1, lease.validEnd());
     }
     return Optional.of(
         new Period(

@@ -425,4 +425,14 @@ public record LevelRules(long level, EntryLimits limits) {
   public boolean recordsOutliers() {
     return level >= 9;
   }
+
+  // Level 10.
+
+  /**
+   * A hold does not stop the confirmations of its source. Instead, the holder of each lease on hold
+   * is certain only up to its CLT.
+   */
+  public boolean doubtsLeasesOnHold() {
+    return level >= 10;
+  }
 }

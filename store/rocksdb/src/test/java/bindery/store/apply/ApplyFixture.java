@@ -299,7 +299,7 @@ public final class ApplyFixture implements AutoCloseable {
   }
 
   /** Runs the next step of the oldest job. */
-  StepResult stepOnce() {
+  public StepResult stepOnce() {
     Job job = jobs().get(0);
     return step(job.getId(), job.getCursor()).getStep();
   }

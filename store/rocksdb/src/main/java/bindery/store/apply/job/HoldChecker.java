@@ -79,9 +79,24 @@ final class HoldChecker {
     return overlay.clocks().mayBeInUse(lease, trustedNow, overlay.rules());
   }
 
-  private int check(BindingRecord binding, LeaseRecord lease, int source, Hold.Builder hold) {
-    if (!overlay.holds().isOnHold(source, lease) || !mayBeInUse(lease)) {
+  /**
+   * Records the period of a lease that has expired on hold, because the hold can now end, and the
+   * doubt must outlast it. Returns about how many rows it wrote.
+   */
+  int recordExpiry(BindingRecord binding, LeaseRecord lease) {
+    if (!overlay.history().hasPeriodOnHold(lease)) {
       return 0;
+    }
+    overlay.put(binding, overlay.history().endExpired(binding, lease), false);
+    return 2 + Overlay.estimateRows(binding);
+  }
+
+  private int check(BindingRecord binding, LeaseRecord lease, int source, Hold.Builder hold) {
+    if (!overlay.holds().isOnHold(source, lease)) {
+      return 0;
+    }
+    if (!mayBeInUse(lease)) {
+      return recordExpiry(binding, lease);
     }
     int rows =
         isRenewedByOtherSource(lease, hold)

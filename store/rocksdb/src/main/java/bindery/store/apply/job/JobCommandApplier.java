@@ -11,6 +11,7 @@ import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.apply.source.FeederSessions;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.apply.source.PendingJobs;
 import bindery.store.apply.source.SweepHolds;
 import bindery.store.apply.source.SyncMarks;
@@ -38,6 +39,7 @@ public final class JobCommandApplier {
 
   private final RowReader reader;
   private final Topology topology;
+  private final ClusterTime time;
   private final Overlay overlay;
   private final PendingJobs jobs;
   private final JobStepRunner stepRunner;
@@ -58,6 +60,7 @@ public final class JobCommandApplier {
     this.reader = reader;
     jobs = new PendingJobs(reader);
     this.topology = topology;
+    this.time = time;
     List<Source> sources = FeederSessions.readSources(reader);
     LinkResolver links = new LinkResolver(topology, () -> sources, rules);
     overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)), links);
@@ -164,8 +167,13 @@ public final class JobCommandApplier {
     return jobs.find(job -> SweepHolds.isHold(job) && job.getSweep().getSource().equals(source))
         .map(
             onHold -> {
-              Sweep sweep =
-                  onHold.getSweep().toBuilder().setPhase(Sweep.Phase.SWEEPING).clearHold().build();
+              Sweep.Builder sweep =
+                  onHold.getSweep().toBuilder().setPhase(Sweep.Phase.SWEEPING).clearHold();
+              if (overlay.rules().doubtsLeasesOnHold()) {
+                sweep
+                    .setIsApproved(true)
+                    .setResyncEnded(HoldDoubts.omittedAt(onHold.getSweep(), time.unixSeconds()));
+              }
               Job job = onHold.toBuilder().setSweep(sweep).clearCursor().clearVisited().build();
               jobs.update(job);
               startedJobId = job.getId();

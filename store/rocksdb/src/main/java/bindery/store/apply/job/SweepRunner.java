@@ -91,6 +91,8 @@ final class SweepRunner {
                 countLease(lease, sweep);
               } else if (checker.mayBeInUse(lease)) {
                 sweep.setLive(sweep.getLive() + 1).setSpared(sweep.getSpared() + 1);
+              } else {
+                return checker.recordExpiry(binding, lease);
               }
               return 0;
             });
@@ -100,7 +102,7 @@ final class SweepRunner {
     long missing = sweep.getGoing() + sweep.getSpared();
     boolean isHeld = sweep.getGoing() > 0 && exceedsLimit(missing, sweep.getLive());
     if (isHeld) {
-      sweep.setGoing(missing).clearSpared();
+      sweep.setGoing(missing).clearSpared().clearIsApproved();
     }
     overlay.holds().find(sweep.getSourceId()).ifPresent(hold -> updateEarlierHold(hold, sweep));
     sweep.setPhase(isHeld ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);

@@ -100,7 +100,11 @@ final class ConflictReporter {
       if (!decision.applies() && decision.update().operation() == Operation.PUT) {
         decision.candidate().rivals().stream()
             .filter(lease -> lease.isLive(now) && ownerOf(lease.key()) != null)
-            .forEach(lease -> marker.mark(origin, lease.key()));
+            .forEach(
+                lease -> {
+                  overlay.history().onReported(lease);
+                  marker.mark(origin, lease.key());
+                });
       }
       List<LeaseRecord> successors =
           conflicts.size() < GRANTS_MAX ? siblings.othersOf(decision) : List.of();

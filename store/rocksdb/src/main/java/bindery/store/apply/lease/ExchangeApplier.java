@@ -319,6 +319,9 @@ public final class ExchangeApplier {
       markHolder(decision, exchange.client(), origin);
       return target;
     }
+    if (decision.existing() != null && belongsTo(target.client(), holder)) {
+      overlay.history().onReported(decision.existing());
+    }
     granted = periods.put(decision, target.key(), granted);
     if (holder != null && !holder.key().equals(target.key())) {
       overlay.remove(holder, lease.key());
@@ -450,6 +453,7 @@ public final class ExchangeApplier {
         || decision.update().operation() == Operation.END) {
       return;
     }
+    overlay.history().onReported(decision.existing());
     List<HoldingSource> holders = withHolder(decision.existing().holders(), origin);
     if (rules.storesMarks() && decision.existing().isLive(now)) {
       marker.mark(origin, decision.existing().key());

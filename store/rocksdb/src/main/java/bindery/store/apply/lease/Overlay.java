@@ -6,6 +6,7 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.source.CarriedIdTracker;
+import bindery.store.apply.source.HoldDoubts;
 import bindery.store.apply.source.LeaseCounts;
 import bindery.store.apply.source.SweepHolds;
 import bindery.store.history.HistoryWriter;
@@ -113,7 +114,8 @@ public final class Overlay {
   public Overlay(
       RowReader reader, LevelRules rules, ClusterTime time, SweepHolds holds, LinkResolver links) {
     this.holds = holds;
-    history = new HistoryWriter(reader, rules, time, this::clocks);
+    HoldDoubts doubts = new HoldDoubts(reader, holds, rules, time.second());
+    history = new HistoryWriter(reader, rules, time, this::clocks, doubts::isInDoubt);
     this.reader = reader;
     counts = new LeaseCounts(reader);
     relayLinks = new RelayLinks(reader);

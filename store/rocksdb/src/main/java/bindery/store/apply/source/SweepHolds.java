@@ -40,6 +40,28 @@ public final class SweepHolds {
     return jobs.find(job -> isHold(job) && job.getSweep().getSourceId() == source);
   }
 
+  private static boolean isHeldOrApproved(Job job) {
+    return isHold(job) || job.getSweep().getIsApproved();
+  }
+
+  boolean isAnyHeldOrApproved() {
+    return jobs.find(SweepHolds::isHeldOrApproved).isPresent();
+  }
+
+  /** Returns the source's oldest sweep that is on hold, or was until its approval. */
+  public Optional<Job> findHeldOrApproved(int source) {
+    return jobs.find(job -> isHeldOrApproved(job) && job.getSweep().getSourceId() == source);
+  }
+
+  /** Returns the oldest such sweep that would remove this holder from a lease. */
+  Optional<Job> findHeldOrApproved(HoldingSource holder, LeaseKey lease) {
+    return jobs.find(
+        job ->
+            isHeldOrApproved(job)
+                && job.getSweep().getSourceId() == holder.source()
+                && isOmitted(holder, lease, job));
+  }
+
   public boolean isAnyMonitored() {
     return jobs.find(job -> job.getSweep().hasHold()).isPresent();
   }
@@ -56,7 +78,11 @@ public final class SweepHolds {
   }
 
   private boolean isOnHold(HoldingSource holder, LeaseKey lease) {
-    long generation = find(holder.source()).map(job -> job.getSweep().getGeneration()).orElse(0L);
+    return find(holder.source()).filter(job -> isOmitted(holder, lease, job)).isPresent();
+  }
+
+  private boolean isOmitted(HoldingSource holder, LeaseKey lease, Job sweep) {
+    long generation = sweep.getSweep().getGeneration();
     return holder.generation() < generation
         && marks.generation(holder.source(), lease) < generation;
   }

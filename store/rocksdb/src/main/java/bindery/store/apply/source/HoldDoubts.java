@@ -1,0 +1,87 @@
+package bindery.store.apply.source;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Job;
+import bindery.log.v1.Source;
+import bindery.log.v1.Sweep;
+import bindery.model.DhcpTime;
+import bindery.store.model.LevelRules;
+import bindery.store.rocks.RowReader;
+import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseRecord;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines which leases only a hold keeps, for the history. Their clients may have released them
+ * at any time after the CLT.
+ *
+ * <p>The doubt follows from the sweep's job, so it must be recorded before the job stops showing
+ * it: when the lease ends, returns or expires. Serves one write or one lookup.
+ */
+public final class HoldDoubts {
+  private final RowReader reader;
+  private final SweepHolds holds;
+  private final LevelRules rules;
+  private final long now;
+  private @Nullable Set<Integer> followedSources;
+
+  /** Creates the view at cluster time {@code now}, in seconds since 2000. */
+  public HoldDoubts(RowReader reader, SweepHolds holds, LevelRules rules, long now) {
+    this.reader = reader;
+    this.holds = holds;
+    this.rules = rules;
+    this.now = now;
+  }
+
+  /**
+   * Returns true if the job keeps a source's feeders from confirming, because the source may have
+   * ended leases that history does not doubt.
+   */
+  public static boolean blocksConfirmations(Job job, int source, LevelRules rules) {
+    return job.hasSweep()
+        && job.getSweep().getSourceId() == source
+        && !(rules.doubtsLeasesOnHold() && SweepHolds.isHold(job));
+  }
+
+  /** Returns when a sweep's resync omitted its leases. Both times are seconds since 1970. */
+  public static long omittedAt(Sweep sweep, long now) {
+    // A sweep from an older level lacks the time, and cluster time may have been set back since.
+    long latest = sweep.hasHold() ? Math.min(now, sweep.getHold().getSince()) : now;
+    return sweep.getResyncEnded() == 0 ? latest : Math.min(latest, sweep.getResyncEnded());
+  }
+
+  /**
+   * Returns true if a source has the lease on hold, and no source with a running feeder reports it.
+   *
+   * @param lease in cluster time
+   */
+  public boolean isInDoubt(LeaseRecord lease) {
+    return rules.doubtsLeasesOnHold()
+        && holds.isAnyHeldOrApproved()
+        && lease.holders().stream().anyMatch(holder -> wasOmittedWhileLive(holder, lease))
+        && lease.holders().stream()
+            .allMatch(holder -> wasOmittedWhileLive(holder, lease) || !isFollowed(holder.source()));
+  }
+
+  // A resync never lists expired leases, so omitting one does not show that it ended early.
+  private boolean wasOmittedWhileLive(HoldingSource holder, LeaseRecord lease) {
+    return holds
+        .findHeldOrApproved(holder, lease.key())
+        .map(job -> omittedAt(job.getSweep(), DhcpTime.toUnixSeconds(now)))
+        .filter(time -> lease.isLive(DhcpTime.ofUnixSeconds(time)))
+        .isPresent();
+  }
+
+  private boolean isFollowed(int source) {
+    if (followedSources == null) {
+      followedSources =
+          FeederSessions.readSources(reader).stream()
+              .filter(each -> each.getFeedersList().stream().anyMatch(Feeder::hasCoverage))
+              .map(Source::getId)
+              .collect(Collectors.toSet());
+    }
+    return followedSources.contains(source);
+  }
+}
