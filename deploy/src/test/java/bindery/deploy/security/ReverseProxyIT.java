@@ -29,6 +29,7 @@ final class ReverseProxyIT {
       """
       daemon off;
       master_process off;
+      user nobody nogroup;
       pid nginx.pid;
       events {}
       http {
