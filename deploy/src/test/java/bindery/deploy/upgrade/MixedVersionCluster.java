@@ -11,11 +11,14 @@ import bindery.deploy.testbed.feeder.BackgroundFeeder;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.router.BackgroundRequestors;
 import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.store.BindingStore;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
@@ -28,6 +31,7 @@ final class MixedVersionCluster implements AutoCloseable {
   private static final String LINK = "2001:db8:a::1";
   private static final int INITIAL_CLIENTS = 400;
   private static final int MIN_QUERIES = 10;
+  private static final Pattern FINALIZED = Pattern.compile("already at level (\\d+)");
 
   private final PackagedProgram program;
   private final Cluster nodes;
@@ -141,6 +145,20 @@ final class MixedVersionCluster implements AutoCloseable {
     return program
         .runSuccessfully("upgrade", "finalize", "--server", nodes.node(2).apiAddress())
         .err();
+  }
+
+  /** Raises the cluster level to the highest that the nodes support, and returns that level. */
+  int finalizeAllLevels() {
+    String output = "";
+    // Each command raises one level, and has its own timeout.
+    for (int i = 0; i < BindingStore.LEVEL_SUPPORTED; i++) {
+      output = finalizeUpgrade();
+      Matcher finalized = FINALIZED.matcher(output);
+      if (finalized.find()) {
+        return Integer.parseInt(finalized.group(1));
+      }
+    }
+    throw new AssertionError("the cluster did not reach its highest level: " + output);
   }
 
   @Override

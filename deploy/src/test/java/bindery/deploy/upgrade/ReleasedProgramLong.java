@@ -1,10 +1,7 @@
 package bindery.deploy.upgrade;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import bindery.deploy.judge.BackupCheck;
 import bindery.deploy.testbed.PackagedProgram;
-import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -34,19 +31,9 @@ final class ReleasedProgramLong {
       cluster.assertNothingLost();
 
       cluster.whileQuerying(
-          IntStream.of(1, 2, 3), () -> cluster.whileFeeding(() -> finalizeAllLevels(cluster)));
+          IntStream.of(1, 2, 3), () -> cluster.whileFeeding(cluster::finalizeAllLevels));
       cluster.assertNothingLost();
       BackupCheck.run(current, directory, cluster.nodes().node(1).apiAddress());
     }
-  }
-
-  // Each command raises one level, and has its own timeout.
-  private static void finalizeAllLevels(MixedVersionCluster cluster) {
-    String finalized = "already at level";
-    String output = "";
-    for (int i = 0; i < BindingStore.LEVEL_SUPPORTED && !output.contains(finalized); i++) {
-      output = cluster.finalizeUpgrade();
-    }
-    assertThat(output).contains(finalized);
   }
 }

@@ -10,6 +10,7 @@ import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.feeder.KeaLeaseFileWriter;
 import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.store.BindingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,9 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a finished upgrade can be rolled back to the previous release, which has the same
- * level. That release must read this build's store, Raft log, checkpoint, backup and feeder
- * position. {@code deploy/upgrade} builds the release and passes the path of its tarball.
+ * Tests that an upgrade of all nodes can be rolled back to the previous release until the level is
+ * raised. That release must read this build's store, Raft log, checkpoint, backup and feeder
+ * position. At a higher level, it must refuse the data and leave it intact. {@code deploy/upgrade}
+ * builds the release and passes the path of its tarball.
  */
 final class RollbackLong {
   private static final long SEED = 20_270_101L;
@@ -31,19 +33,18 @@ final class RollbackLong {
   @TempDir private Path directory = Path.of("");
 
   @Test
-  void rollback_afterFinalize_failsNoQueryAndLosesNothing() throws Exception {
+  void rollback_untilTheLevelIsRaised_failsNoQueryAndLosesNothing() throws Exception {
     PackagedProgram released = MixedVersionCluster.unpackRelease(directory);
     PackagedProgram current = PackagedProgram.unpack(directory);
 
     try (MixedVersionCluster cluster = MixedVersionCluster.start(released, directory)) {
       List<Node> nodes = cluster.nodes().nodes();
-      cluster.whileFeeding(
-          () -> {
-            for (int node = 1; node <= 3; node++) {
-              cluster.restart(node, current);
-            }
-          });
-      assertThat(cluster.finalizeUpgrade()).contains("already at level");
+      int releasedLevel = cluster.finalizeAllLevels();
+      boolean hasSameLevel = releasedLevel == BindingStore.LEVEL_SUPPORTED;
+      upgradeAllNodes(cluster, current);
+      if (hasSameLevel) {
+        assertThat(cluster.finalizeUpgrade()).contains("already at level");
+      }
       rollBackFeeder(nodes, current, released);
       BackupCheck.run(current, released, directory, nodes.get(0).apiAddress());
 
@@ -54,7 +55,38 @@ final class RollbackLong {
             cluster.restart(3, released);
           });
       cluster.assertNothingLost();
+
+      if (!hasSameLevel) {
+        upgradeAllNodes(cluster, current);
+        assertThat(cluster.finalizeAllLevels()).isEqualTo(BindingStore.LEVEL_SUPPORTED);
+        cluster.assertNothingLost(); // after these reads, every node has applied the new level
+        assertRollbackRefused(nodes.get(0), released, releasedLevel);
+        nodes.get(0).setProgram(current).start().awaitReady();
+        cluster.assertNothingLost();
+      }
     }
+  }
+
+  private static void upgradeAllNodes(MixedVersionCluster cluster, PackagedProgram current)
+      throws Exception {
+    cluster.whileFeeding(
+        () -> {
+          for (int node = 1; node <= 3; node++) {
+            cluster.restart(node, current);
+          }
+        });
+  }
+
+  private static void assertRollbackRefused(
+      Node node, PackagedProgram released, int releasedLevel) {
+    assertThat(node.stop()).isZero();
+    node.setProgram(released).start();
+    assertThat(node.process().awaitExit(MixedVersionCluster.TIMEOUT)).isEqualTo(1);
+    assertThat(node.log())
+        .contains(
+            "requires cluster level " + BindingStore.LEVEL_SUPPORTED,
+            "supports only levels up to " + releasedLevel,
+            "install the version that the cluster was upgraded to");
   }
 
   // Both other nodes still run this build, so one of them creates the checkpoint.
