@@ -43,6 +43,41 @@ final class JavaRuntimeIT {
         .allMatch(line -> line.contains("event=") || line.contains("lacks the module jdk.jfr"));
   }
 
+  @Test
+  void node_javaCannotFindItsCgroup_warnsAndStarts() throws Exception {
+    assertThat(runNode(breakCgroupDetection()))
+        .anyMatch(line -> line.matches("Warning: cannot load .*no cgroup"))
+        .anyMatch(line -> line.contains("event=process_metrics_missing"))
+        .anyMatch(line -> line.contains("event=ready"));
+  }
+
+  @Test
+  void node_javaCannotFindItsCgroupAndNeedsNoDirectives_starts() throws Exception {
+    assertThat(runNode(breakCgroupDetection() + " -XX:TieredStopAtLevel=1"))
+        .anyMatch(line -> line.contains("event=ready"));
+  }
+
+  /** Returns an option with which Java fails as version 17 does outside its container's cgroup. */
+  private String breakCgroupDetection() throws Exception {
+    Path patch = Files.createDirectory(directory.resolve("patch"));
+    Path source =
+        Files.writeString(
+            patch.resolve("Container.java"),
+            """
+            package jdk.internal.platform;
+
+            public class Container {
+              public static Metrics metrics() {
+                throw new NullPointerException("no cgroup");
+              }
+            }
+            """);
+    String option = "--patch-module=java.base=" + patch;
+    String javac = System.getProperty("java.home") + "/bin/javac";
+    SystemCommands.run(List.of(javac, option, "-d", patch.toString(), source.toString()));
+    return option;
+  }
+
   // Compiling that code would slow down a cold storm, in which relays send few queries.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})

@@ -24,11 +24,18 @@ final class FileDescriptorBudget {
 
   private FileDescriptorBudget() {}
 
+  /** Returns the open file limit; {@link Long#MAX_VALUE} if Java cannot tell it. */
   static long limit() {
-    // The JVM has raised the soft limit to the hard limit.
-    return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system
-        ? system.getMaxFileDescriptorCount()
-        : Long.MAX_VALUE;
+    try {
+      // The JVM has raised the soft limit to the hard limit.
+      return ManagementFactory.getOperatingSystemMXBean()
+              instanceof UnixOperatingSystemMXBean system
+          ? system.getMaxFileDescriptorCount()
+          : Long.MAX_VALUE;
+    } catch (RuntimeException | LinkageError | InternalError e) {
+      // Java fails to create this bean if it cannot find its cgroup. HealthMetrics logs that.
+      return Long.MAX_VALUE;
+    }
   }
 
   static void check(NodeConfig config) {

@@ -74,6 +74,9 @@ public final class CompilerDirectives {
       return ModuleLayer.boot().findModule("jdk.jfr").isPresent()
           ? e.toString()
           : "this Java runtime lacks the module jdk.jfr";
+    } catch (RuntimeException | LinkageError | InternalError e) {
+      // The MBean server creates all platform beans, which fails if Java cannot find its cgroup.
+      return e.toString();
     }
   }
 }

@@ -11,9 +11,13 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Exports a node's version, readiness, health checks and JVM statistics as Prometheus metrics. */
 public final class HealthMetrics {
+  private static final Logger LOG = LoggerFactory.getLogger(HealthMetrics.class);
+
   private HealthMetrics() {}
 
   public static void register(
@@ -46,7 +50,16 @@ public final class HealthMetrics {
             problemLabels(readiness.checks())
                 .forEach(labels -> callback.call(1, labels.toArray(String[]::new))));
     LogMetrics.register(own);
-    JvmMetrics.builder().register(registry);
+    try {
+      JvmMetrics.builder().register(registry);
+    } catch (RuntimeException | LinkageError | InternalError e) {
+      // The process metrics, which are registered last, fail if Java cannot find its cgroup.
+      LOG.warn(
+          "event=process_metrics_missing Java cannot inspect this process, so the process_ metrics"
+              + " are missing and the open file limit is not checked: {}; update Java, or set"
+              + " BINDERY_JAVA_OPTS=-XX:-UseContainerSupport",
+          e.toString());
+    }
   }
 
   // A source can have several problems with one name, and a duplicate series would fail the scrape.
