@@ -24,7 +24,7 @@ final class FileDescriptorBudget {
 
   private FileDescriptorBudget() {}
 
-  /** Returns the open file limit; {@link Long#MAX_VALUE} if Java cannot tell it. */
+  /** Returns the open file limit; {@link Long#MAX_VALUE} if Java cannot read it. */
   static long limit() {
     try {
       // The JVM has raised the soft limit to the hard limit.
