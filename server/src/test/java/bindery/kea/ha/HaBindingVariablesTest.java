@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a pair in which only the first server and its feeder have binding variables. */
 final class HaBindingVariablesTest extends SimulatedPairTestBase {
@@ -30,6 +32,23 @@ final class HaBindingVariablesTest extends SimulatedPairTestBase {
     simulation.reconcile(0);
 
     assertLeases(renewed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, true, 2", "1, false, 1", "2, true, 1"})
+  void importedLine_isCorrectedUnlessAnotherServerCanWrite(
+      int urls, boolean isSingleWriter, int line) {
+    SimulatedLease imported = lease(1, 0);
+    grant(imported);
+    bothHold(imported.withVariableLine(2));
+    RelayVariables variables = simulation.feeder(0).variables;
+    simulation.feeder(1).kill();
+    simulation.servers.subList(urls, 2).clear();
+
+    simulation.startFeeder(0, /* losesState= */ true);
+    simulation.feeder(0).variables = isSingleWriter ? variables.withSingleWriter() : variables;
+
+    assertLeases(imported.withLine(line));
   }
 
   @Test

@@ -70,7 +70,18 @@ public record KeaConfig(
 
   /** Returns the binding variables that can correct the relay data. */
   RelayVariables relayVariables() {
-    return sendsOutdatedVariables() ? RelayVariables.NONE : definedVariables();
+    if (sendsOutdatedVariables()) {
+      return RelayVariables.NONE;
+    }
+    return isSingleWriter() ? definedVariables().withSingleWriter() : definedVariables();
+  }
+
+  // Any server can share a database, and nothing in this configuration would show that.
+  private boolean isSingleWriter() {
+    return global.at("/lease-database/type").asText("memfile").equals("memfile")
+        && hook("ha").stream()
+            .flatMap(hook -> hook.findValuesAsText("mode").stream())
+            .allMatch("passive-backup"::equals);
   }
 
   /** Kea calls its hooks in order, so an earlier HA hook sends the previous exchange's values. */

@@ -67,7 +67,7 @@ record HaEngine(
             scheduler,
             limits.pollInterval());
     LeaseCorrector corrector =
-        new LeaseCorrector(context, conflicts, feed, unsynced, level::level, options.pageLeases());
+        new LeaseCorrector(context, conflicts, feed, unsynced, level::level, options);
     return new HaEngine(
         new HaCommandHandler(context, feed, conflicts, unreported, options.feeder()),
         new HaMaintenanceLoop(

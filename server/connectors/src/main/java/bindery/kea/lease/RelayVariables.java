@@ -20,15 +20,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class RelayVariables {
   /** Leaves all relay data unchanged. */
-  public static final RelayVariables NONE = new RelayVariables(Map.of());
+  public static final RelayVariables NONE =
+      new RelayVariables(Map.of(), /* hasSingleWriter= */ false);
 
   private static final Logger LOG = LoggerFactory.getLogger(RelayVariables.class);
 
   private final Map<String, List<RelayField>> fieldsByName;
+  private final boolean hasSingleWriter;
   private final LineLimit logLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
-  private RelayVariables(Map<String, List<RelayField>> fieldsByName) {
+  private RelayVariables(Map<String, List<RelayField>> fieldsByName, boolean hasSingleWriter) {
     this.fieldsByName = fieldsByName;
+    this.hasSingleWriter = hasSingleWriter;
   }
 
   /** Selects the variables that record relay data from the hook's list of definitions. */
@@ -43,7 +46,17 @@ public final class RelayVariables {
               : List.of());
     }
     fieldsByName.values().removeIf(List::isEmpty);
-    return new RelayVariables(fieldsByName);
+    return new RelayVariables(fieldsByName, /* hasSingleWriter= */ false);
+  }
+
+  /** Returns these variables for a server whose leases no other server writes. */
+  public RelayVariables withSingleWriter() {
+    return new RelayVariables(fieldsByName, /* hasSingleWriter= */ true);
+  }
+
+  /** Returns false if a server without these variables may have left old values in a lease. */
+  public boolean hasSingleWriter() {
+    return hasSingleWriter;
   }
 
   public boolean isEmpty() {

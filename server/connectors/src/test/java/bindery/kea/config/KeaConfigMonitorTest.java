@@ -21,6 +21,8 @@ import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which configuration a feeder uses and how often it asks Kea, with a fake clock. */
 final class KeaConfigMonitorTest {
@@ -299,6 +301,25 @@ final class KeaConfigMonitorTest {
     assertThat(reloadWithHooks(2, ha, commands)).containsExactly("hook-order");
     assertThat(monitor.relayVariables().isEmpty()).isTrue();
     assertThat(reloadWithHooks(1, ha, "{'library': 'libdhcp_lease_cmds.so'}")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "passive-backup, memfile, true",
+    "hot-standby, memfile, false",
+    "passive-backup, mysql, false"
+  })
+  void bindingVariables_haveASingleWriterWithoutAPartnerOrADatabase(
+      String mode, String backend, boolean expected) throws Exception {
+    serve(
+        """
+        'lease-database': {'type': '%s'}, 'hooks-libraries': [
+          {'library': 'libdhcp_ha.so', 'parameters': {'high-availability': [{'mode': '%s'}]}}]
+        """
+            .formatted(backend, mode));
+
+    assertThat(monitor.poll().config()).isPresent();
+    assertThat(monitor.relayVariables().hasSingleWriter()).isEqualTo(expected);
   }
 
   private List<String> reloadWithHooks(int secondsAgo, String... hooks)

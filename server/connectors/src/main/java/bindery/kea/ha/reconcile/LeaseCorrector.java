@@ -2,6 +2,7 @@ package bindery.kea.ha.reconcile;
 
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.SyncAbortedException;
+import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.server.KeaServer;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
 import bindery.kea.ha.server.LeaseLookup;
@@ -53,7 +54,7 @@ public final class LeaseCorrector {
   private final ClusterFeed feed;
   private final UnsyncedServerTracker unsyncedServers;
   private final IntSupplier clusterLevel;
-  private final int pageLeases;
+  private final HaOptions options;
   private final LineLimit logLimit;
   private long pausedUntilNanos;
   private boolean hasWarnedOfLevel;
@@ -69,13 +70,13 @@ public final class LeaseCorrector {
       ClusterFeed feed,
       UnsyncedServerTracker unsyncedServers,
       IntSupplier clusterLevel,
-      int pageLeases) {
+      HaOptions options) {
     this.context = context;
     this.queue = queue;
     this.feed = feed;
     this.unsyncedServers = unsyncedServers;
     this.clusterLevel = clusterLevel;
-    this.pageLeases = pageLeases;
+    this.options = options;
     logLimit = new LineLimit(20, Duration.ofMinutes(1), context.scheduler()::nanoTime);
     pausedUntilNanos = context.scheduler().nanoTime();
   }
@@ -131,7 +132,8 @@ public final class LeaseCorrector {
     try {
       long generation = feed.awaitStream();
       LeaseLookup found =
-          new LeaseLookup(poll.toRead(), keys, pageLeases, context.relayVariables().get());
+          new LeaseLookup(
+              poll.toRead(), keys, options.pageLeases(), context.relayVariables().get());
       long now = context.scheduler().nanoTime();
       pausedUntilNanos =
           now + (found.hasScanned() ? HaMaintenanceLoop.PAUSE_FACTOR * (now - startNanos) : 0);
@@ -252,12 +254,15 @@ public final class LeaseCorrector {
 
   /**
    * Converts a held lease to a grant. Binding variables have no timestamp, and a server without
-   * them leaves the old values in the lease. So if they contradict Kea's relay data, and the
-   * cluster already has this exchange, the stored line stays.
+   * them leaves the old values in the lease. So the stored line stays if another server can write
+   * leases, the variables contradict Kea's relay data, and the cluster already has this exchange.
    */
   private Exchange grantOf(KeaLease lease, Conflict stored) throws MalformedLeaseException {
     Exchange grant = lease.toExchange();
-    if (lease.cltt() != stored.getCltt()
+    boolean hasSingleWriter =
+        options.keaUrls().size() == 1 && context.relayVariables().get().hasSingleWriter();
+    if (hasSingleWriter
+        || lease.cltt() != stored.getCltt()
         || !grant.getClient().equals(stored.getClient())
         || !lease.relays().areChangedByVariables()) {
       return grant;
