@@ -173,7 +173,11 @@ public final class FeedKeaHaCommand extends BaseCommand {
   private int runCheck() throws InterruptedException {
     List<String> problems = new ArrayList<>();
     HaPeerChecks checks =
-        new HaPeerChecks(listenAddress(true, problems).getPort(), keaUrls(problems), () -> 0);
+        new HaPeerChecks(
+            listenAddress(true, problems).getPort(),
+            keaUrls(problems),
+            securitySettings().tlsFiles(),
+            () -> 0);
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(commandLine(), problems);
     }
@@ -253,19 +257,22 @@ public final class FeedKeaHaCommand extends BaseCommand {
     }
   }
 
+  private HaSecurity.SecuritySettings securitySettings() {
+    return new HaSecurity.SecuritySettings(
+        find(KeaHaOption.USER, String.class),
+        find(KeaHaOption.PASSWORD_FILE, Path.class),
+        find(KeaHaOption.KEA_USER, String.class),
+        find(KeaHaOption.KEA_PASSWORD_FILE, Path.class),
+        find(KeaHaOption.CERTIFICATE, Path.class),
+        find(KeaHaOption.KEY, Path.class),
+        find(KeaHaOption.CLIENT_AUTHORITY, Path.class),
+        find(KeaHaOption.KEA_AUTHORITY, Path.class));
+  }
+
   private HaOptions options() {
     FeederId id = arguments.feederId("kea", "kea-ha");
     List<String> problems = new ArrayList<>();
-    HaSecurity.SecuritySettings accessFiles =
-        new HaSecurity.SecuritySettings(
-            find(KeaHaOption.USER, String.class),
-            find(KeaHaOption.PASSWORD_FILE, Path.class),
-            find(KeaHaOption.KEA_USER, String.class),
-            find(KeaHaOption.KEA_PASSWORD_FILE, Path.class),
-            find(KeaHaOption.CERTIFICATE, Path.class),
-            find(KeaHaOption.KEY, Path.class),
-            find(KeaHaOption.CLIENT_AUTHORITY, Path.class),
-            find(KeaHaOption.KEA_AUTHORITY, Path.class));
+    HaSecurity.SecuritySettings accessFiles = securitySettings();
     HaSecurity access = accessFiles.load(FeedKeaHaCommand::flagForKey, problems);
     InetSocketAddress address = listenAddress(accessFiles.isHttps(), problems);
     List<URI> urls = keaUrls(problems);

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ public final class HaPeerChecks extends FeederChecks {
 
   private final int listenPort;
   private final List<URI> keaUrls;
+  private final FeederTlsFiles tlsFiles;
   private final LongSupplier updateCount;
 
   /**
@@ -29,9 +31,11 @@ public final class HaPeerChecks extends FeederChecks {
    * @param keaUrls where the feeder reads leases; empty if that is not known yet
    * @param updateCount returns how many updates Kea has sent
    */
-  public HaPeerChecks(int listenPort, List<URI> keaUrls, LongSupplier updateCount) {
+  public HaPeerChecks(
+      int listenPort, List<URI> keaUrls, FeederTlsFiles tlsFiles, LongSupplier updateCount) {
     this.listenPort = listenPort;
     this.keaUrls = List.copyOf(keaUrls);
+    this.tlsFiles = tlsFiles;
     this.updateCount = updateCount;
   }
 
@@ -64,10 +68,6 @@ public final class HaPeerChecks extends FeederChecks {
   private void checkRelationship(
       KeaSettings settings, JsonNode relationship, Map<KeaRequirement, String> problems) {
     String server = "server " + relationship.path("this-server-name").asText();
-    if (!hasFeederAsPeer(relationship)) {
-      problems.put(
-          KeaRequirement.BACKUP_PEER, server + " has no backup peer on port " + listenPort);
-    }
     if (!relationship.path("send-lease-updates").asBoolean(true)) {
       problems.put(KeaRequirement.SEND_LEASE_UPDATES, server + " has send-lease-updates off");
     }
@@ -79,18 +79,36 @@ public final class HaPeerChecks extends FeederChecks {
     if (!hasListener && keaUrls.stream().noneMatch(HaPeerChecks::acceptsConnections)) {
       problems.put(KeaRequirement.HA_LISTENER, server + " opens no HA listener");
     }
+    HaTlsChecks tls = new HaTlsChecks(relationship, tlsFiles);
+    Set<String> peerProblems = new LinkedHashSet<>();
+    checkFeederPeer(relationship, server, tls).ifPresent(peerProblems::add);
+    keaUrls.forEach(url -> tls.checkReads(url, hasListener).ifPresent(peerProblems::add));
+    if (!peerProblems.isEmpty()) {
+      problems.put(KeaRequirement.BACKUP_PEER, String.join("; ", peerProblems));
+    }
   }
 
-  private boolean hasFeederAsPeer(JsonNode relationship) {
+  // Backups on other hosts can have the same port, so one peer without a problem is enough.
+  private Optional<String> checkFeederPeer(JsonNode relationship, String server, HaTlsChecks tls) {
+    Optional<String> tlsProblem = Optional.empty();
+    boolean hasBackup = false;
     for (JsonNode peer : relationship.path("peers")) {
-      // A proxy or a container can map the port, which an update proves.
-      if (peer.path("role").asText().equals("backup")
-          && (peer.path("url").asText().matches(".*:" + listenPort + "(/.*)?")
-              || updateCount.getAsLong() > 0)) {
-        return true;
+      boolean isBackup = peer.path("role").asText().equals("backup");
+      hasBackup |= isBackup;
+      if (isBackup && peer.path("url").asText().matches(".*:" + listenPort + "(/.*)?")) {
+        tlsProblem = tls.checkUpdates(peer);
+        if (tlsProblem.isEmpty()) {
+          return Optional.empty();
+        }
       }
     }
-    return false;
+    if (tlsProblem.isPresent()) {
+      return tlsProblem;
+    }
+    // A proxy or a container can map the port, which an update proves.
+    return hasBackup && updateCount.getAsLong() > 0
+        ? Optional.empty()
+        : Optional.of(server + " has no backup peer on port " + listenPort);
   }
 
   private static boolean acceptsConnections(URI url) {

@@ -55,7 +55,7 @@ public final class KeaConfigParser {
       control-socket control-sockets socket-type socket-name
           interfaces-config interfaces server-id identifier binding-variables expression source
       hooks-libraries library parameters high-availability this-server-name mode peers url role
-      send-lease-updates wait-backup-ack heartbeat-delay
+      send-lease-updates wait-backup-ack heartbeat-delay trust-anchor cert-file require-client-certs
       multi-threading enable-multi-threading http-dedicated-listener
       """
               .strip()

@@ -104,10 +104,10 @@ public enum KeaRequirement {
       "Add `libdhcp_ha.so` to `hooks-libraries`, with the feeder as a backup peer"),
   BACKUP_PEER(
       Feeders.HA,
-      "The feeder is a backup peer in every HA relationship",
+      "The feeder is a backup peer in every HA relationship, and its [TLS settings](#tls-and-passwords) match Kea's",
       Impact.UPDATES,
-      "Kea sends no lease updates",
-      "Add `{ \"name\": \"bindery\", \"url\": \"http://127.0.0.1:8765/\", \"role\": \"backup\" }` to `peers`, with the address of `--listen`"),
+      "Kea's leases do not reach the feeder",
+      "Restart the feeder if you change its options. If the peer is missing, add `{ \"name\": \"bindery\", \"url\": \"http://127.0.0.1:8765/\", \"role\": \"backup\" }` to `peers`, with the address of `--listen`"),
   SEND_LEASE_UPDATES(
       Feeders.HA,
       "`send-lease-updates` is on",

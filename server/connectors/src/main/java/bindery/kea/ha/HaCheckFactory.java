@@ -21,6 +21,7 @@ public final class HaCheckFactory {
             new HaPeerChecks(
                 connector.address().getPort(),
                 options.keaUrls(),
+                options.security().tlsFiles(),
                 () -> HaMetrics.leaseUpdates(connector.metrics())),
             options.accepted(),
             Optional.of(options.stateDirectory().resolve("checks")),

@@ -96,7 +96,7 @@ final class KeaCheckerTest {
   }
 
   private KeaChecker ha(long updates, URI... urls) {
-    return checker(new HaPeerChecks(8_765, List.of(urls), () -> updates));
+    return checker(new HaPeerChecks(8_765, List.of(urls), FeederTlsFiles.NONE, () -> updates));
   }
 
   private static List<String> names(KeaChecker checker) throws InterruptedException {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.kea.FakeCluster;
+import bindery.kea.check.FeederTlsFiles;
 import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
@@ -105,7 +106,7 @@ public final class HaConnectorFixture implements AutoCloseable {
         "kea1",
         "kea-ha",
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-        new HaSecurity(null, credentials, null, Optional.empty()),
+        new HaSecurity(null, credentials, null, Optional.empty(), FeederTlsFiles.NONE),
         keaUrls,
         commitWait,
         Duration.ofMillis(300),

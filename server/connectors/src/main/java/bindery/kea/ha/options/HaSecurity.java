@@ -1,5 +1,6 @@
 package bindery.kea.ha.options;
 
+import bindery.kea.check.FeederTlsFiles;
 import bindery.tls.KeyPairFiles;
 import bindery.tls.PemFile;
 import io.netty.handler.ssl.SslContext;
@@ -22,14 +23,16 @@ import org.jspecify.annotations.Nullable;
  * @param requiredCredentials the credentials that incoming requests must present, if any
  * @param clientTls supplies the context for requests to Kea; null for the JDK's defaults
  * @param keaCredentials the credentials sent to Kea, if any
+ * @param tlsFiles the certificates in both contexts, for the checks of Kea
  */
 public record HaSecurity(
     @Nullable Supplier<SslContext> serverTls,
     Optional<BasicAuthCredentials> requiredCredentials,
     @Nullable Supplier<SSLContext> clientTls,
-    Optional<BasicAuthCredentials> keaCredentials) {
+    Optional<BasicAuthCredentials> keaCredentials,
+    FeederTlsFiles tlsFiles) {
   public static final HaSecurity INSECURE =
-      new HaSecurity(null, Optional.empty(), null, Optional.empty());
+      new HaSecurity(null, Optional.empty(), null, Optional.empty(), FeederTlsFiles.NONE);
 
   /**
    * The configured values, named after their options.
@@ -51,6 +54,10 @@ public record HaSecurity(
       Optional<Path> keaCa) {
     public boolean isHttps() {
       return certificate.isPresent();
+    }
+
+    public FeederTlsFiles tlsFiles() {
+      return new FeederTlsFiles(certificate, clientCa, keaCa);
     }
 
     /**
@@ -88,7 +95,8 @@ public record HaSecurity(
           loadCredentials("user", user, "password-file", passwordFile, optionLabel, problems),
           security.clientTls(),
           loadCredentials(
-              "kea-user", keaUser, "kea-password-file", keaPasswordFile, optionLabel, problems));
+              "kea-user", keaUser, "kea-password-file", keaPasswordFile, optionLabel, problems),
+          tlsFiles());
     }
 
     private interface PemParser {
@@ -124,7 +132,8 @@ public record HaSecurity(
             identity.isEmpty() && keaCa.isEmpty()
                 ? null
                 : new ReloadingSupplier<>(files, () -> KeaTls.client(keaCa, identity)),
-            Optional.empty());
+            Optional.empty(),
+            tlsFiles());
       } catch (IOException e) {
         problems.add(
             optionLabel.apply(key.isPresent() ? "key" : "kea-authority") + ": " + e.getMessage());

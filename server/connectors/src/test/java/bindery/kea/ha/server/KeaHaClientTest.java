@@ -8,7 +8,6 @@ import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class KeaHaClientTest {
@@ -17,8 +16,7 @@ final class KeaHaClientTest {
       LeaseKey.ofAddress(Ipv6Address.parse(FakeKeaHaServer.address(2)));
 
   private static KeaHaClient server(FakeKeaHaServer kea) {
-    return new KeaHaClient(
-        kea.uri(), new HaSecurity(null, Optional.empty(), null, Optional.empty()));
+    return new KeaHaClient(kea.uri(), HaSecurity.INSECURE);
   }
 
   @Test

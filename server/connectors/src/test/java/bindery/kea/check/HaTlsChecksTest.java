@@ -1,0 +1,123 @@
+package bindery.kea.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.ha.options.CertificateFiles;
+import bindery.v1.Finding;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which combinations of Kea's and the feeder's TLS settings fail the check backup-peer. */
+final class HaTlsChecksTest {
+  private static final String CONFIG =
+      """
+      { "Dhcp6": { "store-extended-info": true, "cache-max-age": 0,
+        "multi-threading": { "enable-multi-threading": true },
+        "hooks-libraries": [ { "library": "libdhcp_lease_cmds.so" },
+          { "library": "libdhcp_ha.so", "parameters": { "high-availability": [ { %s
+            "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true },
+            "this-server-name": "a", "mode": "hot-standby", "peers": [
+              { "name": "a", "url": "http://127.0.0.1:8005/", "role": "primary" },
+              { "name": "b", "url": "http://[::1]:8005", "role": "standby" },
+              { %s "name": "bindery", "url": "http://127.0.0.1:8765/", "role": "backup" }
+            ] } ] } } ] } }
+      """;
+  private static final String TLS =
+      "'trust-anchor': 'DIR/authority.crt', 'cert-file': 'DIR/own.crt',";
+  private static final Map<String, String> SETTINGS =
+      Map.of(
+          "-",
+          "",
+          "tls",
+          TLS,
+          "off",
+          "'trust-anchor': '', 'cert-file': '',",
+          "optional",
+          TLS + "'require-client-certs': false,",
+          "unnamed",
+          TLS.replace("own", "authority"),
+          "hidden",
+          TLS.replace("DIR", "DIR/container"));
+
+  @TempDir private static Path directory = Path.of("");
+
+  @BeforeAll
+  static void writeCertificates() throws Exception {
+    CertificateFiles files = new CertificateFiles(directory);
+    for (String alias : List.of("authority", "own", "stranger")) {
+      assertThat(files.certificate(alias)).exists();
+    }
+  }
+
+  // The feeder's columns are --kea-certificate, --client-authority and --kea-authority, and the
+  // schemes of the two URLs in --kea.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          -        | -   | - - -                   | http http   | ''
+          tls      | -   | own authority authority | https https | ''
+          -        | tls | own - -                 | http http   | ''
+          optional | off | - - authority           | https https | ''
+          hidden   | -   | stranger stranger -     | https https | ''
+          tls      | -   | - - -                   | http http   | the feeder listens without it
+          -        | tls | - - -                   | http http   | the feeder listens without it
+          -        | -   | own - -                 | http http   | Kea connects without TLS
+          tls      | off | own - authority         | https https | Kea connects without TLS
+          tls      | -   | own - authority         | http https  | uses TLS at http://127.0.0.1:8005/
+          tls      | -   | own - authority         | https http  | uses TLS at http://[::1]:8005/
+          -        | -   | - - -                   | https http  | uses no TLS at https://127.0.0.1
+          tls      | off | - - authority           | https https | requires a TLS client certificate
+          tls      | -   | own - -                 | https https | set --kea-authority
+          tls      | -   | own - stranger          | https https | set --kea-authority
+          tls      | -   | own stranger authority  | https https | set --client-authority
+          optional | -   | stranger - authority    | https https | Kea does not trust the feeder
+          unnamed  | -   | own - authority         | https https | does not name 127.0.0.1
+          """)
+  void settings_failOnlyIfTheyCannotWork(
+      String relationship, String peer, String files, String schemes, String problem)
+      throws Exception {
+    String config = CONFIG.formatted(SETTINGS.get(relationship), SETTINGS.get(peer));
+
+    List<Finding> findings = check(config, files.split(" ", -1), schemes.split(" ", -1));
+
+    if (problem.isEmpty()) {
+      assertThat(findings).isEmpty();
+    } else {
+      assertThat(findings).extracting(Finding::getName).containsExactly("backup-peer");
+      assertThat(findings.get(0).getMessage()).contains("TLS", problem);
+    }
+  }
+
+  private static List<Finding> check(String config, String[] files, String[] schemes)
+      throws Exception {
+    Path file = directory.resolve("kea.conf");
+    Files.writeString(file, config.replace('\'', '"').replace("DIR", directory.toString()));
+    KeaConfigMonitor monitor =
+        new KeaConfigMonitor(Optional.empty(), Optional.of(file), List.of(), Map.of(), () -> 0);
+    HaPeerChecks checks =
+        new HaPeerChecks(
+            8_765,
+            List.of(
+                URI.create(schemes[0] + "://127.0.0.1:8005/"),
+                URI.create(schemes[1] + "://[::1]:8005/")),
+            new FeederTlsFiles(certificate(files[0]), certificate(files[1]), certificate(files[2])),
+            () -> 1); // an update from before Kea got TLS must not hide a problem
+    return KeaChecker.checkOnce(monitor.poll(), checks, Set.of());
+  }
+
+  private static Optional<Path> certificate(String alias) {
+    return alias.equals("-") ? Optional.empty() : Optional.of(directory.resolve(alias + ".crt"));
+  }
+}
