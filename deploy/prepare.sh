@@ -220,6 +220,24 @@ need_keas() {
   need_kea_of sid
 }
 
+# need_kea_schemas: adds the database schemas to each Kea of need_keas. This machine's own Kea has them from need_kea_databases.
+need_kea_schemas() {
+  local suite root
+  for suite in bookworm trixie sid; do
+    root=${KEA_ROOTS:-/var/cache/bindery/kea}/$suite
+    [ ! -d "$root/usr/share/kea/scripts" ] || continue
+    rm -rf "$root.admin"
+    if ! unpack_of "$suite" "$root.admin" kea-admin >"$root.log" 2>&1; then
+      tail -5 "$root.log" >&2
+      echo "Error: cannot unpack the kea-admin of Debian $suite (see the output above; expected a Debian mirror that has $suite)" >&2
+      exit 1
+    fi
+    mkdir -p "$root/usr/share/kea"
+    mv "$root.admin/usr/share/kea/scripts" "$root/usr/share/kea/"
+    rm -rf "$root.admin"
+  done
+}
+
 # debian_mirror: prints this machine's Debian mirror if it has one, and deb.debian.org otherwise.
 debian_mirror() {
   local mirror

@@ -1,6 +1,7 @@
 package bindery.deploy.kea;
 
 import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaLeaseBackend;
 import bindery.deploy.testbed.kea.KeaVersion;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -32,6 +33,6 @@ final class LostLeaseFileLong {
     Testbed.run(
         directory,
         TIMEOUT_MINUTES,
-        testbed -> LostLeaseFileRun.run(testbed, version, feeder, LEASES));
+        testbed -> LostLeasesRun.run(testbed, version, KeaLeaseBackend.FILE, feeder, LEASES));
   }
 }

@@ -6,6 +6,7 @@ import bindery.deploy.judge.KeaLeaseJudge;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.HaRelationship;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
+import bindery.deploy.testbed.kea.KeaLeaseBackend;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;

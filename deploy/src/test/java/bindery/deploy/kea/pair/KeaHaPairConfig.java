@@ -3,6 +3,7 @@ package bindery.deploy.kea.pair;
 import bindery.deploy.testbed.kea.HaRelationship;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaHostNamespaces;
+import bindery.deploy.testbed.kea.KeaLeaseBackend;
 import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.LoadNetwork;
 import java.io.IOException;

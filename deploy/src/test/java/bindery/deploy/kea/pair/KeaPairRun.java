@@ -3,6 +3,7 @@ package bindery.deploy.kea.pair;
 import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.kea.KeaRunParameters;
 import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaLeaseBackend;
 import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import java.io.IOException;

@@ -32,16 +32,21 @@ public final class LoadClient {
    * others behind the west and campus relays.
    */
   public LoadClient(int number) {
+    this(number, DhcpClient.numberedDuid(number), number + 1);
+  }
+
+  /** Creates the client with this number, but with another hexadecimal DUID and another IAID. */
+  public LoadClient(int number, String duid, int iaid) {
     this.number = number;
-    Ia address = Ia.address(number + 1);
-    Ia prefix = Ia.prefix(number + 1);
+    Ia address = Ia.address(iaid);
+    Ia prefix = Ia.prefix(iaid);
     List<Ia> ias =
         switch (number % 10) {
           case 3 -> List.of(address);
           case 6 -> List.of(prefix);
           default -> List.of(address, prefix);
         };
-    dhcp = new DhcpClient(DhcpClient.numberedDuid(number), ias);
+    dhcp = new DhcpClient(duid, ias);
     hops = relayPath(number, 0);
   }
 

@@ -1,9 +1,8 @@
-package bindery.deploy.kea.pair;
+package bindery.deploy.testbed.kea;
 
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.Testbed;
-import bindery.deploy.testbed.kea.KeaHostNamespaces;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.io.IOException;

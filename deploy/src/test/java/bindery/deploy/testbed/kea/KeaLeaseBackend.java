@@ -1,13 +1,12 @@
-package bindery.deploy.kea.pair;
+package bindery.deploy.testbed.kea;
 
 import bindery.deploy.testbed.Testbed;
-import bindery.deploy.testbed.kea.KeaVersion;
 import java.io.IOException;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** Lists the places where the servers of a Kea HA pair can store their leases. */
-enum KeaLeaseBackend {
+/** Lists the places where Kea servers can store their leases. */
+public enum KeaLeaseBackend {
   /** Each server has its own lease file. */
   FILE,
 
@@ -21,29 +20,29 @@ enum KeaLeaseBackend {
   MARIADB;
 
   /** Returns a server's {@code lease-database} setting. It has no meaning for {@link #FILE}. */
-  Map<String, String> keaSettings(int host) {
+  public Map<String, String> keaSettings(int host) {
     return this == MARIADB
         ? MariaDbLeaseDatabase.KEA_SETTINGS
         : PostgresLeaseDatabase.keaSettings(databaseName(host));
   }
 
   /** Returns Kea's name for the database system. It has no meaning for {@link #FILE}. */
-  String driver() {
+  public String driver() {
     return this == MARIADB ? "mysql" : "pgsql";
   }
 
   /** Returns the name of a server's database. It has no meaning for {@link #FILE}. */
-  String databaseName(int host) {
+  public String databaseName(int host) {
     return this == SHARED ? "kea" : "kea" + host;
   }
 
   /** Returns true if the servers send lease updates to each other and to their backups. */
-  boolean sendsLeaseUpdates() {
+  public boolean sendsLeaseUpdates() {
     return this != SHARED;
   }
 
   /** Starts the database server, if there is one, with the schema of this version. */
-  void start(Testbed testbed, KeaVersion version) throws IOException {
+  public void start(Testbed testbed, KeaVersion version) throws IOException {
     switch (this) {
       case FILE -> {}
       case MARIADB -> MariaDbLeaseDatabase.start(testbed, version.schemaScript(driver()));
