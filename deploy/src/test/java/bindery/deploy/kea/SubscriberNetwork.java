@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
  */
 public final class SubscriberNetwork {
   public static final long DSL_LIFETIME_SECONDS = 4;
+  public static final int CLEANUP_SECONDS = 5;
 
   @SuppressWarnings("AddressSelection") // Kea listens only on the IPv6 loopback address
   public static final InetSocketAddress KEA_LEASEQUERY =
@@ -88,7 +89,7 @@ public final class SubscriberNetwork {
     }
     KeaConfig config =
         new KeaConfig(KeaVersion.SID)
-            .leaseFile(KeaConfig.LEASE_FILE, 5)
+            .leaseFile(KeaConfig.LEASE_FILE, CLEANUP_SECONDS)
             .reclaimEvery(1)
             .set("valid-lifetime", 86_400)
             .log("INFO", "kea-dhcp6.dhcpsrv")

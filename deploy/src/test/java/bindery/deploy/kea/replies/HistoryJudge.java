@@ -51,7 +51,8 @@ final class HistoryJudge {
   }
 
   /**
-   * Judges each address that was granted in a range, over the whole range and at a random second.
+   * Judges each address that was granted in a range, over the whole range, at a random second and
+   * at the last one.
    */
   void judge(Node node, long from, long to) throws ApiException, InterruptedException, IOException {
     Map<String, List<Grant>> byAddress =
@@ -77,6 +78,7 @@ final class HistoryJudge {
               client.history(
                   request.toBuilder().setAt("@" + random.nextLong(from, to + 1)).build()),
               grants);
+          judge(client.history(request.toBuilder().setAt("@" + to).build()), grants);
         }
       }
     }

@@ -8,6 +8,7 @@ import bindery.deploy.kea.SubscriberLine;
 import bindery.deploy.kea.SubscriberNetwork;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.v1.UnknownInterval;
@@ -27,13 +28,15 @@ final class KeaTruthRun {
 
   private final Testbed testbed;
   private final RestartableProcess feeder;
+  private final boolean replaysLeaseFile;
   private final GrantLedger ledger = new GrantLedger();
   private final List<SubscriberLine> lines = new ArrayList<>();
   private int withoutKeaLine;
 
-  private KeaTruthRun(Testbed testbed, RestartableProcess feeder) {
+  private KeaTruthRun(Testbed testbed, RestartableProcess feeder, boolean replaysLeaseFile) {
     this.testbed = testbed;
     this.feeder = feeder;
+    this.replaysLeaseFile = replaysLeaseFile;
   }
 
   static void run(Testbed testbed, String feeder) throws Exception {
@@ -42,7 +45,8 @@ final class KeaTruthRun {
         IntStream.range(0, seeds).mapToObj(group -> SubscriberPopulation.duid(group, 0)).toList();
     SubscriberNetwork.createPorts();
     testbed.start(SubscriberNetwork.keaConfig(feeder.equals("kea-ha"), reserved));
-    KeaTruthRun run = new KeaTruthRun(testbed, startFeeder(testbed, feeder));
+    KeaTruthRun run =
+        new KeaTruthRun(testbed, startFeeder(testbed, feeder), feeder.equals("kea-csv"));
     for (int group = 0; group < seeds; group++) {
       run.play(group, KeaRunParameters.SEED + group);
     }
@@ -101,6 +105,32 @@ final class KeaTruthRun {
     end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "commands and restarts");
     var unused2 = judgeHistory(seed, start, end);
+
+    if (replaysLeaseFile) {
+      replayShortLeases(population, seed, start);
+    }
+  }
+
+  /** Reloads the feeder while Kea's lease file still has the rows of leases that ended at once. */
+  private void replayShortLeases(SubscriberPopulation population, long seed, long start)
+      throws Exception {
+    KeaServer kea = testbed.kea();
+    kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, 0));
+    population.flap();
+    long afterEnds = System.currentTimeMillis() / 1_000 + 3;
+    await().atMost(TIMEOUT).until(() -> System.currentTimeMillis() / 1_000 > afterEnds + 1);
+    var unused = awaitCoverage();
+    long resyncs = countResyncs();
+    feeder.reload();
+    feeder.awaitCondition("a resync", () -> countResyncs() > resyncs);
+    var unused1 = awaitCoverage();
+    var unused2 = awaitRightLinks();
+    var unused3 = judgeHistory(seed, start, afterEnds);
+    kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, SubscriberNetwork.CLEANUP_SECONDS));
+  }
+
+  private long countResyncs() {
+    return feeder.log().lines().filter(line -> line.contains("resynced")).count();
   }
 
   /** Waits until the feeder confirms the present, and returns the time. */

@@ -78,6 +78,22 @@ final class SubscriberPopulation {
     }
   }
 
+  /** Lets each client end its leases right after a grant or renewal. Some then get them again. */
+  void flap() throws IOException {
+    for (Subscriber client : subscribers) {
+      client.ask(client.hasLeases() ? RawDhcpMessage.RENEW : RawDhcpMessage.REQUEST);
+      int roll = random.nextInt(4);
+      if (roll == 0 && client.line().port() != Port.DSL) {
+        client.giveBack(RawDhcpMessage.DECLINE, List.of(RawDhcpMessage.IA_NA));
+      } else {
+        client.giveBack(RawDhcpMessage.RELEASE, ALL);
+      }
+      if (roll == 1) {
+        client.ask(RawDhcpMessage.REQUEST);
+      }
+    }
+  }
+
   private void act(Subscriber client, int roll) throws IOException {
     if (!client.hasLeases()) {
       if (roll < 75) {
