@@ -47,7 +47,7 @@ final class LookupLoad implements AutoCloseable {
   static final int LINES = 10_000;
 
   private static final int LINES_PER_ACCESS_NODE = 10;
-  private static final int RELAYS_PER_COMMAND = 10;
+  private static final int RELAYS_PER_COMMAND = 5;
   private static final int PREFIXES_PER_LINK = 900;
   private static final long QUERY_PAUSE_MILLIS = 200;
 
