@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutionException;
 
 /** Builds the result of ListRelays from a census and the nodes' last queries. */
 final class RelayReport {
-  private static final long GROUP_HEAP_BYTES = 200;
+  private static final long GROUP_HEAP_BYTES = 300;
   private static final long QUERY_HEAP_BYTES = 1_000;
 
   private RelayReport() {}

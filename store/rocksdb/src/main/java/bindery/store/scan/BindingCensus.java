@@ -13,6 +13,7 @@ import bindery.store.row.Keys;
 import bindery.wire.DhcpOption;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,9 +45,10 @@ public record BindingCensus(
   public static final int GROUPS_MAX = 100_000;
 
   public BindingCensus {
-    byLink = Map.copyOf(byLink);
-    byRelay = Map.copyOf(byRelay);
-    byLinkAddress = Map.copyOf(byLinkAddress);
+    // Map.copyOf probes linearly, which takes minutes for the close hashes of consecutive IDs.
+    byLink = Collections.unmodifiableMap(new HashMap<>(byLink));
+    byRelay = Collections.unmodifiableMap(new HashMap<>(byRelay));
+    byLinkAddress = Collections.unmodifiableMap(new HashMap<>(byLinkAddress));
   }
 
   /**
