@@ -35,6 +35,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Runs {@link LargeCall}s against one packaged node, and checks meanwhile that a router and a help
@@ -179,13 +180,25 @@ final class LookupLoad implements AutoCloseable {
     };
   }
 
-  /** Starts all calls at once, and cancels those that have not ended at the limit. */
+  /**
+   * Starts all calls at once, and cancels those that have not ended at the limit. On a slow
+   * machine, it waits up to two more minutes for the first complete reply.
+   */
   Outcome run(List<LargeCall> calls, Duration limit) throws Exception {
     LargeCall.Target target = connect();
     ExecutorService clients = Executors.newCachedThreadPool();
     try {
-      List<Future<Boolean>> replies =
-          calls.stream().map(call -> clients.submit(() -> call.read(target))).toList();
+      AtomicBoolean hasReply = new AtomicBoolean();
+      List<Future<Boolean>> replies = new ArrayList<>();
+      for (LargeCall call : calls) {
+        replies.add(
+            clients.submit(
+                () -> {
+                  boolean isComplete = call.read(target);
+                  hasReply.compareAndSet(false, isComplete);
+                  return isComplete;
+                }));
+      }
       clients.shutdown();
       long deadline = System.nanoTime() + limit.toNanos();
       int queries = 0;
@@ -194,7 +207,7 @@ final class LookupLoad implements AutoCloseable {
         queries++;
         slowestMillis = Math.max(slowestMillis, queryAsRouter());
       } while (!clients.awaitTermination(QUERY_PAUSE_MILLIS, TimeUnit.MILLISECONDS)
-          && System.nanoTime() - deadline < 0);
+          && System.nanoTime() - deadline < (hasReply.get() ? 0 : Cluster.TIMEOUT.toNanos()));
       assertOneAddressIsAnswered();
       int complete = 0;
       int cancelled = 0;

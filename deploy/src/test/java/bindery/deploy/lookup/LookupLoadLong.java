@@ -47,7 +47,12 @@ final class LookupLoadLong {
 
   @AfterAll
   static void checkLog() {
-    assertThat(load.node().log().lines().filter(line -> line.matches(".*(MemoryError|(lookup|answer|watch)_failed).*"))).isEmpty();
+    assertThat(
+            load.node()
+                .log()
+                .lines()
+                .filter(line -> line.matches(".*(MemoryError|(lookup|answer|watch)_failed).*")))
+        .isEmpty();
   }
 
   @ParameterizedTest
@@ -74,7 +79,8 @@ final class LookupLoadLong {
   @Test
   void unreadGrpcResponses_reachTheirLimit_andAreDropped() throws Exception {
     List<LargeCall> one = callsNamed("GetLeaseHistory", 1);
-    ConditionFactory wait = await().atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofSeconds(5));
+    ConditionFactory wait =
+        await().atMost(Duration.ofMinutes(5)).pollInterval(Duration.ofSeconds(5));
     wait.until(() -> load.run(one, TOGETHER).complete() == 1);
     AutoCloseable stalled = load.stall(callsNamed("GetLeaseHistory", 40));
     try (stalled) {
