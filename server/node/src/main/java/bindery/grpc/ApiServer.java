@@ -121,9 +121,7 @@ public final class ApiServer implements AutoCloseable {
     RequestMessageGuard guard = new RequestMessageGuard(MESSAGE_BYTES_MAX);
     services.forEach(service -> builder.addService(guard.guard(service.bindService())));
     // Interceptors run in the reverse of this order.
-    new UnreadResponseGuard(
-            loops.workers(), UnreadResponseGuard.BYTES_MAX, UnreadResponseGuard.TIMEOUT)
-        .install(builder);
+    new UnreadResponseGuard(loops.workers()).install(builder);
     builder.addStreamTracerFactory(guard).intercept(new AdminAudit()).intercept(guard);
     builder.intercept(new ClientConnection.Interceptor());
     try {

@@ -11,15 +11,16 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import io.netty.channel.EventLoopGroup;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Limits the direct memory of gRPC responses that clients have not read, because leasequery answers
@@ -31,8 +32,8 @@ import java.util.concurrent.atomic.AtomicLong;
  * its own limit, so that lookups cannot block feeders.
  */
 final class UnreadResponseGuard extends ServerStreamTracer.Factory implements ServerInterceptor {
-  static final long BYTES_MAX = 64 << 20;
-  static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final long BYTES_MAX = 64 << 20;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   // Above the batches of exports and snapshots, which flow control already limits.
   private static final int SMALL_MESSAGE_BYTES = 256 << 10;
@@ -42,15 +43,17 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
           "clients have left too many large responses of this node unread; try again, or connect"
               + " to another node");
 
-  private final ScheduledExecutorService timers;
+  private final Function<Runnable, Future<?>> afterTimeout;
   private final long bytesMax;
-  private final Duration timeout;
   private final Map<String, AtomicLong> bytesByService = new ConcurrentHashMap<>();
 
-  UnreadResponseGuard(ScheduledExecutorService timers, long bytesMax, Duration timeout) {
-    this.timers = timers;
+  UnreadResponseGuard(EventLoopGroup loops) {
+    this(task -> loops.schedule(task, TIMEOUT.toSeconds(), TimeUnit.SECONDS), BYTES_MAX);
+  }
+
+  UnreadResponseGuard(Function<Runnable, Future<?>> afterTimeout, long bytesMax) {
+    this.afterTimeout = afterTimeout;
     this.bytesMax = bytesMax;
-    this.timeout = timeout;
   }
 
   void install(ServerBuilder<?> server) {
@@ -85,8 +88,7 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
     private final AtomicLong serviceBytes;
     private volatile boolean isRefused;
 
-    @GuardedBy("this")
-    private long unreadBytes;
+    @GuardedBy("this") private long unreadBytes;
 
     GuardedCall(ServerCall<Q, R> call, Context context) {
       super(call);
@@ -126,7 +128,7 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
       }
       super.close(status, trailers);
       try {
-        Future<?> timer = timers.schedule(this::reset, timeout.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> timer = afterTimeout.apply(this::reset);
         context.addListener(ended -> timer.cancel(false), Runnable::run);
       } catch (RejectedExecutionException e) {
         // The server has stopped, which freed all buffers.

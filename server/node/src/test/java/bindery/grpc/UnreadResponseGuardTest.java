@@ -53,7 +53,8 @@ final class UnreadResponseGuardTest {
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(new EchoService());
-    new UnreadResponseGuard(timers, LARGE, Duration.ofDays(1)).install(builder);
+    new UnreadResponseGuard(task -> timers.schedule(task, 1, TimeUnit.DAYS), LARGE)
+        .install(builder);
     Server server = builder.build().start();
     ManagedChannel channel =
         NettyChannelBuilder.forAddress(server.getListenSockets().get(0))
