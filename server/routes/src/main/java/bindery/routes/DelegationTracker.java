@@ -29,29 +29,21 @@ final class DelegationTracker implements DelegationReceiver {
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
 
-  @GuardedBy("this")
-  private final DelegationTable table;
+  @GuardedBy("this") private final DelegationTable table;
 
-  @GuardedBy("this")
-  private String unavailableReason = "no server has answered yet";
+  @GuardedBy("this") private String unavailableReason = "no server has answered yet";
 
-  @GuardedBy("this")
-  private int recoveries;
+  @GuardedBy("this") private int recoveries;
 
-  @GuardedBy("this")
-  private int heldBack;
+  @GuardedBy("this") private int heldBack;
 
-  @GuardedBy("this")
-  private boolean hasEndedRound;
+  @GuardedBy("this") private boolean hasEndedRound;
 
-  @GuardedBy("this")
-  private long completedNanos;
+  @GuardedBy("this") private long completedNanos;
 
-  @GuardedBy("this")
-  private long reportedNanos;
+  @GuardedBy("this") private long reportedNanos;
 
-  @GuardedBy("this")
-  private long recomputedNanos;
+  @GuardedBy("this") private long recomputedNanos;
 
   /**
    * Creates a tracker that has received nothing yet.
@@ -224,8 +216,7 @@ final class DelegationTracker implements DelegationReceiver {
     }
   }
 
-  @GuardedBy("this")
-  private void logWarnings() {
+  @GuardedBy("this") private void logWarnings() {
     List<String> descriptions = table.takeUnreported();
     if (!descriptions.isEmpty()) {
       reportedNanos = nanos.getAsLong();

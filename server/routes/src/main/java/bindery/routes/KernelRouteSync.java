@@ -3,6 +3,7 @@ package bindery.routes;
 import bindery.model.LineLimit;
 import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.KernelRoutes.Refusal;
+import bindery.routes.kernel.RouteChange;
 import bindery.routes.kernel.RoutesForbiddenException;
 import java.io.IOException;
 import java.time.Duration;
@@ -11,6 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -76,7 +78,8 @@ final class KernelRouteSync {
       }
       scanIfDue();
       int unlisted = schedule.isListingDue() ? listOwnRoutes() : 0;
-      int lost = unlisted - applyChanges();
+      int reinstalled = schedule.isCheckDue() ? checkRoutes() : 0;
+      int lost = reinstalled + unlisted - applyChanges();
       if (lost > 0) {
         LOG.info(
             "event=routes_lost count={} routes have disappeared from the kernel; reinstalling those"
@@ -117,6 +120,28 @@ final class KernelRouteSync {
     reader.readOwn();
     schedule.endListing();
     return before - plan.stats().routes();
+  }
+
+  /** Adds the routes again that may be lost, and returns how many of them the kernel had lost. */
+  private int checkRoutes() throws IOException {
+    plan.beginCheck(schedule.beginCheck());
+    int reinstalled = 0;
+    AtomicInteger submitted = new AtomicInteger();
+    do {
+      submitted.set(0);
+      List<Refusal> refused =
+          kernel.change(
+              count -> {
+                List<RouteChange> checks = plan.takeChecks(count);
+                submitted.addAndGet(checks.size());
+                return checks;
+              });
+      reinstalled += submitted.get() - refused.size();
+      recordRefusals(refused.stream().filter(refusal -> !refusal.isDuplicate()).toList());
+    } while (submitted.get() > 0);
+    plan.countReinstalled(reinstalled);
+    schedule.endCheck();
+    return reinstalled;
   }
 
   private void scanIfDue() throws IOException {
@@ -192,7 +217,11 @@ final class KernelRouteSync {
     if (refused.isEmpty()) {
       return;
     }
-    schedule.requestListing(RETRY_NANOS);
+    if (refused.stream()
+        .anyMatch(refusal -> refusal.isDuplicate() || refusal.kind() == RouteChange.Kind.REMOVE)) {
+      schedule.requestListing(RETRY_NANOS); // The kernel has a route that the plan does not know.
+    }
+    schedule.requestCheck(RETRY_NANOS);
     refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     if (warningLimit.admits()) {
       LOG.warn(

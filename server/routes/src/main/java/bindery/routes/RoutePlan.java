@@ -60,6 +60,7 @@ public final class RoutePlan {
   private static final int ADOPTED = 64; // its next hop comes from an earlier run
   private static final int HELD = 128; // kept only because of the remove limit
   private static final int UNLISTED = 256; // was installed, but the last listing lacks it
+  private static final int UNCHECKED = 512; // may be lost, so a check must add it again
 
   private final int protocol;
   private final int routesMax;
@@ -67,42 +68,30 @@ public final class RoutePlan {
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
 
-  @GuardedBy("this")
-  private final CompactRouteMap table = new CompactRouteMap();
+  @GuardedBy("this") private final CompactRouteMap table = new CompactRouteMap();
 
-  @GuardedBy("this")
-  private final PrefixLengths lengths = new PrefixLengths();
+  @GuardedBy("this") private final PrefixLengths lengths = new PrefixLengths();
 
-  @GuardedBy("this")
-  private boolean hasNewClaims;
+  @GuardedBy("this") private boolean hasNewClaims;
 
   // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this")
-  private final Deque<Route> misplaced = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private ForeignRouteScan foreign = new ForeignRouteScan();
+  @GuardedBy("this") private ForeignRouteScan foreign = new ForeignRouteScan();
 
-  @GuardedBy("this")
-  private boolean hasForeignRoutes;
+  @GuardedBy("this") private boolean hasForeignRoutes;
 
-  @GuardedBy("this")
-  private boolean needsReread;
+  @GuardedBy("this") private boolean needsReread;
 
-  @GuardedBy("this")
-  private int heldBack;
+  @GuardedBy("this") private int heldBack;
 
-  @GuardedBy("this")
-  private long added;
+  @GuardedBy("this") private long added;
 
-  @GuardedBy("this")
-  private long replaced;
+  @GuardedBy("this") private long replaced;
 
-  @GuardedBy("this")
-  private long removed;
+  @GuardedBy("this") private long removed;
 
-  @GuardedBy("this")
-  private long refused;
+  @GuardedBy("this") private long refused;
 
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
@@ -186,16 +175,14 @@ public final class RoutePlan {
     return true;
   }
 
-  @GuardedBy("this")
-  private void checkForeign(int row, Route route) {
+  @GuardedBy("this") private void checkForeign(int row, Route route) {
     if (foreign.routes().contains(route)) {
       table.setFlags(row, FOREIGN);
       needsReread = true;
     }
   }
 
-  @GuardedBy("this")
-  private void claim(int row, long validLifetime) {
+  @GuardedBy("this") private void claim(int row, long validLifetime) {
     int expiry = expiryOf(validLifetime);
     if (Math.abs((long) expiry - table.expiry(row)) > SLACK_SECONDS) {
       table.setExpiry(row, expiry);
@@ -291,8 +278,7 @@ public final class RoutePlan {
 
   // The longest match wins, so a held route inside a reported prefix would take that client's
   // traffic.
-  @GuardedBy("this")
-  private void endShadowingRoutes(int now) {
+  @GuardedBy("this") private void endShadowingRoutes(int now) {
     CompactRouteMap rows = table;
     hasNewClaims = false;
     heldBack = 0;
@@ -328,8 +314,7 @@ public final class RoutePlan {
     return devices;
   }
 
-  @GuardedBy("this")
-  private boolean isMissing(int row, Predicate<String> isCovered) {
+  @GuardedBy("this") private boolean isMissing(int row, Predicate<String> isCovered) {
     return !table.hasFlag(row, CLAIMED)
         && (!table.hasFlag(row, ADOPTED) || isCovered.test(table.device(row)));
   }
@@ -362,8 +347,7 @@ public final class RoutePlan {
         : !(isInstalled && table.hasSameTarget(row, route)) && isManaged.test(route);
   }
 
-  @GuardedBy("this")
-  private int findInTable(Route route) {
+  @GuardedBy("this") private int findInTable(Route route) {
     int row = table.find(route.prefix());
     return row >= 0 && table.table(row) == route.table() ? row : -1;
   }
@@ -404,13 +388,57 @@ public final class RoutePlan {
     }
   }
 
+  /** Includes a route in the next check. */
+  synchronized void markUnchecked(Route route) {
+    int row = findInTable(route);
+    if (row >= 0) {
+      table.setFlags(row, UNCHECKED);
+    }
+  }
+
+  /**
+   * Starts a check that also has all routes of some interfaces, and allows refused changes again.
+   */
+  synchronized void beginCheck(Predicate<String> devices) {
+    table.clearFlagsInAllRows(REFUSED);
+    flagInstalledRows(UNCHECKED, devices);
+  }
+
+  /** Takes at most {@code count} additions of installed routes; only those of lost ones succeed. */
+  synchronized List<RouteChange> takeChecks(int count) {
+    int now = seconds.getAsInt();
+    List<RouteChange> checks = new ArrayList<>();
+    for (int row = table.next(-1); row >= 0 && checks.size() < count; row = table.next(row)) {
+      if (table.hasFlag(row, UNCHECKED)
+          && table.hasFlag(row, INSTALLED)
+          && !table.hasFlag(row, STALE | ENDED)
+          && table.expiry(row) > now) {
+        checks.add(new RouteChange(RouteChange.Kind.ADD, table.route(row), secondsLeft(row, now)));
+      }
+      table.clearFlags(row, UNCHECKED);
+    }
+    return checks;
+  }
+
+  synchronized void countReinstalled(int count) {
+    added += count;
+  }
+
+  @GuardedBy("this") private long secondsLeft(int row, int now) {
+    return table.expiry(row) == NEVER ? KernelRoute.NEVER : table.expiry(row) - now;
+  }
+
   /** Starts a listing of this program's routes. Take no changes until {@link #endListing}. */
   synchronized void beginListing() {
     table.clearFlagsInAllRows(REFUSED | UNLISTED);
     misplaced.clear();
+    flagInstalledRows(UNLISTED, device -> true);
+  }
+
+  @GuardedBy("this") private void flagInstalledRows(int flag, Predicate<String> devices) {
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      if (table.hasFlag(row, INSTALLED)) {
-        table.setFlags(row, UNLISTED);
+      if (table.hasFlag(row, INSTALLED) && devices.test(table.device(row))) {
+        table.setFlags(row, flag);
       }
     }
   }
@@ -509,8 +537,7 @@ public final class RoutePlan {
     return changes;
   }
 
-  @GuardedBy("this")
-  private RouteChange change(int row, int now) {
+  @GuardedBy("this") private RouteChange change(int row, int now) {
     boolean isInstalled = table.hasFlag(row, INSTALLED);
     if (isInstalled) {
       replaced++;
@@ -520,12 +547,13 @@ public final class RoutePlan {
     return new RouteChange(
         isInstalled ? RouteChange.Kind.REPLACE : RouteChange.Kind.ADD,
         table.route(row),
-        table.expiry(row) == NEVER ? KernelRoute.NEVER : table.expiry(row) - now);
+        secondsLeft(row, now));
   }
 
   /**
-   * Records that the kernel refused a change. It is retried after the next listing. After a refused
-   * replacement, the kernel still has the old route, which must be removed when the lease ends.
+   * Records that the kernel refused a change. It is retried after the next check or listing. After
+   * a refused replacement, the kernel still has the old route, which must be removed when the lease
+   * ends.
    */
   synchronized void markRefused(RouteChange.Kind kind, Ipv6Prefix prefix) {
     refused++;

@@ -3,20 +3,30 @@ package bindery.routes;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.RouteMonitor;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
- * Decides when the kernel's routes are read, from the kernel's notifications. A notification may be
- * outdated when it arrives, so it only causes a read, and never changes the plan. Thread-safe.
+ * Decides when the kernel's routes are checked or read, from the kernel's notifications. A
+ * notification may be outdated when it arrives, so it is never taken as the kernel's state.
+ * Thread-safe.
  *
- * <p>A <i>listing</i> reads only this program's routes, and finds the lost ones. A <i>scan</i>
- * reads all routes to find the foreign ones, which takes many seconds with a full BGP table.
+ * <ul>
+ *   <li>A <i>check</i> adds the routes in doubt again, which restores the lost ones. The kernel
+ *       refuses the others without a notification. Its cost does not depend on foreign routes.
+ *   <li>A <i>listing</i> reads this program's routes, to find those that another program added or
+ *       changed. It takes seconds beside a full BGP table, because the kernel walks the table from
+ *       its start again after each change.
+ *   <li>A <i>scan</i> reads all routes to find the foreign ones, which takes longer still.
+ * </ul>
  */
 final class RouteReadSchedule implements RouteMonitor.Listener {
   private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final long LISTING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long LISTING_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
   // Most notifications are lost in a burst of this program's own changes, which a read would slow.
   private static final long MISSED_DELAY_NANOS = TimeUnit.SECONDS.toNanos(3);
@@ -25,38 +35,41 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
   private static final int PAUSE_FACTOR = 20;
   private static final int UNRELATED_PAUSE_FACTOR = 100;
 
-  // A port restart takes several listings in a row, so they may postpone this much of their pauses.
-  private static final long POSTPONED_NANOS_MAX = TimeUnit.MINUTES.toNanos(5);
-
   private static final long NEVER = Long.MAX_VALUE;
 
   private final RoutePlan plan;
   private final LongSupplier nanos;
 
-  @GuardedBy("this")
-  private long missedDueNanos = NEVER;
+  @GuardedBy("this") private long missedDueNanos = NEVER;
 
-  @GuardedBy("this")
-  private long listingDueNanos;
+  @GuardedBy("this") private long checkDueNanos = NEVER;
 
-  @GuardedBy("this")
-  private long listingStartNanos;
+  @GuardedBy("this") private long checkStartNanos;
 
-  @GuardedBy("this")
-  private long listingPauseEndNanos;
+  @GuardedBy("this") private long checkPauseEndNanos;
 
-  @GuardedBy("this")
-  private long scanStartNanos;
+  @GuardedBy("this") private Set<String> downDevices = new HashSet<>();
 
-  @GuardedBy("this")
-  private long scanDurationNanos;
+  @GuardedBy("this") private boolean hasDeletion;
 
-  @GuardedBy("this")
-  private boolean hasForeignChange;
+  @GuardedBy("this") private boolean needsFullCheck;
+
+  @GuardedBy("this") private boolean isCheckFull;
+
+  @GuardedBy("this") private long listingDueNanos;
+
+  @GuardedBy("this") private long listingStartNanos;
+
+  @GuardedBy("this") private long listingPauseEndNanos;
+
+  @GuardedBy("this") private long scanStartNanos;
+
+  @GuardedBy("this") private long scanDurationNanos;
+
+  @GuardedBy("this") private boolean hasForeignChange;
 
   // Whether a foreign route for a delegated prefix has changed.
-  @GuardedBy("this")
-  private boolean hasRelatedChange;
+  @GuardedBy("this") private boolean hasRelatedChange;
 
   /** Creates a schedule on a monotonic clock that starts at 0. */
   RouteReadSchedule(RoutePlan plan, LongSupplier nanos) {
@@ -70,13 +83,22 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
       hasForeignChange = true;
       hasRelatedChange |= plan.hasPrefixOf(route.route());
     } else if (plan.isUnexpected(route.route(), isDeleted)) {
-      requestListing(0);
+      if (isDeleted) {
+        plan.markUnchecked(route.route());
+        hasDeletion = true;
+        requestCheck(0);
+      } else {
+        requestListing(0);
+      }
     }
   }
 
   @Override
-  public void onInterfaceChange() {
-    requestListing(0);
+  public synchronized void onInterfaceChange(String name, boolean mayHaveLostRoutes) {
+    if (mayHaveLostRoutes) {
+      downDevices.add(name);
+    }
+    requestCheck(0);
   }
 
   @Override
@@ -84,16 +106,49 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
     missedDueNanos = Math.min(missedDueNanos, nanos.getAsLong() + MISSED_DELAY_NANOS);
   }
 
+  synchronized void requestCheck(long delayNanos) {
+    checkDueNanos = Math.min(checkDueNanos, nanos.getAsLong() + delayNanos);
+  }
+
+  synchronized boolean isCheckDue() {
+    long now = nanos.getAsLong();
+    applyMissedEvents(now);
+    return now >= checkStartNanos + PAUSE_NANOS_MIN
+        && (now >= checkDueNanos || isFullCheckDue(now));
+  }
+
+  @GuardedBy("this") private boolean isFullCheckDue(long now) {
+    // Beside a deletion, the missed events are probably more deletions.
+    return hasDeletion
+        ? needsFullCheck || missedDueNanos != NEVER
+        : needsFullCheck && now >= checkPauseEndNanos;
+  }
+
+  /** Returns the interfaces whose routes must all be checked. */
+  synchronized Predicate<String> beginCheck() {
+    checkStartNanos = nanos.getAsLong();
+    boolean isFull = isFullCheckDue(checkStartNanos);
+    Set<String> devices = downDevices;
+    downDevices = new HashSet<>();
+    checkDueNanos = NEVER;
+    hasDeletion = false;
+    isCheckFull = isFull;
+    needsFullCheck &= !isFull;
+    return device -> isFull || devices.contains(RouteMonitor.reportedName(device));
+  }
+
+  synchronized void endCheck() {
+    if (isCheckFull) {
+      checkPauseEndNanos = checkStartNanos + pauseAfter(nanos.getAsLong() - checkStartNanos);
+    }
+  }
+
   synchronized void requestListing(long delayNanos) {
     listingDueNanos = Math.min(listingDueNanos, nanos.getAsLong() + delayNanos);
   }
 
   synchronized boolean isListingDue() {
-    long now = nanos.getAsLong();
-    applyMissedEvents(now);
-    return now >= listingDueNanos
-        && now >= listingStartNanos + PAUSE_NANOS_MIN
-        && now >= listingPauseEndNanos - POSTPONED_NANOS_MAX;
+    return nanos.getAsLong() >= Math.max(listingDueNanos, listingPauseEndNanos);
   }
 
   synchronized void beginListing() {
@@ -103,8 +158,8 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
 
   synchronized void endListing() {
     listingPauseEndNanos =
-        Math.max(listingPauseEndNanos, listingStartNanos)
-            + pauseAfter(nanos.getAsLong() - listingStartNanos);
+        listingStartNanos
+            + Math.max(PAUSE_NANOS_MIN, pauseAfter(nanos.getAsLong() - listingStartNanos));
   }
 
   synchronized boolean isScanDue() {
@@ -136,11 +191,10 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
     return Math.min(PAUSE_FACTOR * durationNanos, MINUTE_NANOS);
   }
 
-  @GuardedBy("this")
-  private void applyMissedEvents(long now) {
+  @GuardedBy("this") private void applyMissedEvents(long now) {
     if (now >= missedDueNanos) {
       missedDueNanos = NEVER;
-      listingDueNanos = now;
+      needsFullCheck = true;
       hasForeignChange = true;
       hasRelatedChange |= plan.hasForeignRoutes();
     }

@@ -43,6 +43,7 @@ public final class FakeKernelRoutes implements KernelRoutes {
   final List<RouteMonitor.Listener> listeners = new ArrayList<>();
 
   Runnable duringRead = () -> {};
+  Runnable duringChange = () -> {};
   int readCount;
   int ownReadCount;
   boolean isBroken;
@@ -97,6 +98,7 @@ public final class FakeKernelRoutes implements KernelRoutes {
     List<Refusal> refusals = new ArrayList<>();
     for (List<RouteChange> changes = next.apply(2); !changes.isEmpty(); changes = next.apply(2)) {
       for (RouteChange change : changes) {
+        duringChange.run();
         lines.add(change.toBatchLine(PROTOCOL, RouteSamples.host()));
         Ipv6Prefix prefix = change.route().prefix();
         Key key = new Key(prefix, RouteChange.METRIC, change.route().table());

@@ -62,8 +62,8 @@ final class KernelRouteSyncTest {
   }
 
   @Test
-  void sync_whenIdle_listsOnlyItsOwnRoutesEveryFiveMinutes() throws IOException {
-    for (int second = 0; second <= 600; second++) {
+  void sync_whenIdle_listsOnlyItsOwnRoutesEveryHour() throws IOException {
+    for (int second = 0; second <= 7_200; second++) {
       assertThat(syncAfter(second == 0 ? 0 : 1)).isTrue();
     }
     assertThat(kernel.readCount).isEqualTo(1);
@@ -71,7 +71,7 @@ final class KernelRouteSyncTest {
   }
 
   @Test
-  void route_lostBesideALargeChangingTable_returnsWithoutAScan() throws IOException {
+  void route_lostBesideALargeChangingTable_returnsWithoutARead() throws IOException {
     kernel.duringRead = () -> nanos += TimeUnit.SECONDS.toNanos(5);
     installOne();
     for (int second = 0; second < 200; second++) {
@@ -83,7 +83,7 @@ final class KernelRouteSyncTest {
 
     assertHasOnlyOne();
     assertThat(kernel.readCount).isEqualTo(1);
-    assertThat(kernel.ownReadCount).isEqualTo(1);
+    assertThat(kernel.ownReadCount).isZero();
   }
 
   @Test
@@ -105,7 +105,11 @@ final class KernelRouteSyncTest {
     installOne();
     kernel.listeners.clear();
     kernel.clear();
-    schedule.onInterfaceChange();
+    schedule.onInterfaceChange("eth2", true);
+    schedule.onInterfaceChange("eth1", false);
+    syncAfter(1);
+    assertThat(kernel.lines).hasSize(1);
+    schedule.onInterfaceChange("eth1", true);
     syncAfter(1);
     assertHasOnlyOne();
 
@@ -128,7 +132,7 @@ final class KernelRouteSyncTest {
   void route_thatAListingSkips_isNotFailing_andEndsWithItsLease() throws IOException {
     installOne();
     kernel.skipped.add(route(ONE).prefix());
-    syncAfter(300);
+    syncAfter(3_600);
     assertThat(kernel.lines).hasSize(2);
     assertThat(plan.stats().failing()).isZero();
 
@@ -138,14 +142,23 @@ final class KernelRouteSyncTest {
   }
 
   @Test
-  void listings_whileInterfacesKeepChanging_takeAboutATwentiethOfTheTime() throws IOException {
-    kernel.duringRead = () -> nanos += TimeUnit.SECONDS.toNanos(1);
+  void checks_whileEventsAreMissed_areLimited_butDelayNoKnownLoss() throws IOException {
+    installOne();
+    kernel.duringChange = () -> nanos += TimeUnit.SECONDS.toNanos(1);
     while (nanos < TimeUnit.HOURS.toNanos(1)) {
-      schedule.onInterfaceChange();
+      schedule.onMissedEvents();
       syncAfter(1);
     }
 
-    assertThat(kernel.ownReadCount).isBetween(180, 200);
+    assertThat(kernel.lines).hasSizeBetween(170, 190);
+    assertThat(plan.stats().added()).isOne();
+    assertThat(plan.stats().refused()).isZero();
+
+    for (int loss = 0; loss < 3; loss++) {
+      kernel.clear();
+      syncAfter(1);
+      assertHasOnlyOne();
+    }
   }
 
   @Test

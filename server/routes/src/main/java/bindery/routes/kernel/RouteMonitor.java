@@ -47,10 +47,12 @@ public final class RouteMonitor implements AutoCloseable {
     void onRoute(KernelRoute route, boolean isDeleted);
 
     /**
-     * Reports that an interface changed or lost an address. With the sysctl {@code
-     * skip_notify_on_dev_down}, this is the only sign that its routes were deleted.
+     * Reports a change of an interface, by its {@link RouteMonitor#reportedName}.
+     *
+     * @param mayHaveLostRoutes whether it is down or lost an address. With the sysctl {@code
+     *     skip_notify_on_dev_down}, this is the only sign that its routes were deleted.
      */
-    void onInterfaceChange();
+    void onInterfaceChange(String name, boolean mayHaveLostRoutes);
 
     /**
      * Reports that notifications are being lost, so any route may change unnoticed for a moment.
@@ -63,8 +65,7 @@ public final class RouteMonitor implements AutoCloseable {
   private final BackgroundRunner runner = new BackgroundRunner("route-monitor");
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
 
-  @GuardedBy("this")
-  private @Nullable Process process;
+  @GuardedBy("this") private @Nullable Process process;
 
   public RouteMonitor(IpCommand ip, Listener listener) {
     this.ip = ip;
@@ -130,7 +131,9 @@ public final class RouteMonitor implements AutoCloseable {
     if (first.endsWith(":") && !first.endsWith("::") && Character.isDigit(first.charAt(0))) {
       // Each router advertisement refreshes an address, which deletes no route.
       if (isDeleted || !words.contains("inet6")) {
-        listener.onInterfaceChange();
+        listener.onInterfaceChange(
+            reportedName(valueOf(words, first, "").replace(":", "")),
+            isDeleted || !(line.contains(",UP,") || line.contains(",UP>")));
       }
       return;
     }
@@ -139,6 +142,12 @@ public final class RouteMonitor implements AutoCloseable {
     } catch (IllegalArgumentException e) {
       listener.onMissedEvents();
     }
+  }
+
+  /** Returns a name up to its first {@code @}, after which ip prints the parent interface. */
+  public static String reportedName(String name) {
+    int end = name.indexOf('@');
+    return end < 0 ? name : name.substring(0, end);
   }
 
   private static KernelRoute parseRoute(List<String> words) {

@@ -20,8 +20,8 @@ final class RouteMonitorTest {
     }
 
     @Override
-    public void onInterfaceChange() {
-      events.add("interface");
+    public void onInterfaceChange(String name, boolean mayHaveLostRoutes) {
+      events.add(name + (mayHaveLostRoutes ? " down" : " up"));
     }
 
     @Override
@@ -39,8 +39,9 @@ final class RouteMonitorTest {
           Deleted 7 3fff::/56 dev lo table 10 metric 1024 | -3fff::/56 via :: dev lo table 10 3 1024
           3fff:: dev e1 metric 1 | +3fff::/128 via :: dev e1 3 1
           default via fe80::1 dev e1 proto 9 metric 1024 | +::/0 via fe80::1 dev e1 9 1024
-          5: e1@e2: <BROADCAST,MULTICAST> mtu 1500 state DOWN | interface
-          Deleted 5: e1    inet6 fe80::2/64 scope link | interface
+          5: e1@e2: <BROADCAST,MULTICAST> mtu 1500 state DOWN | e1 down
+          5: e1: <NO-CARRIER,BROADCAST,UP> mtu 1500 state DOWN | e1 up
+          Deleted 5: e1    inet6 fe80::2/64 scope link | e1 down
           5: e1    inet6 2001:db8::2/64 scope global dynamic | ''
           netlink receive error No buffer space available (105) | missed
           sh: 1: ip: not found | missed
