@@ -99,6 +99,11 @@ final class SingleNodeRelay {
     cltt++;
   }
 
+  /** Advances the CLT of all later feed lines to the present. */
+  void tickToNow() {
+    cltt = System.currentTimeMillis() / 1_000;
+  }
+
   /** Returns a line that delegates a prefix; the relay nearest to the server comes first. */
   String put(int client, String prefix, String... hops) {
     return ("{\"op\":\"put\",\"client\":\"00030001%012x\",\"prefix\":\"%s\",\"iaid\":1,"

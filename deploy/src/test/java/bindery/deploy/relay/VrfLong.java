@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests VRFs, VLANs and MPLS under Debian's user-mode-linux, because the host's kernel may lack
- * them. The guest has no network, and sees the host's files read-only.
+ * Tests VRFs, VLANs, MPLS and PPP under Debian's user-mode-linux, because the host's kernel may
+ * lack them. The guest has no network, and sees the host's files read-only.
  */
 final class VrfLong {
   private static final long MINUTES_MAX = 15;
@@ -33,8 +33,11 @@ final class VrfLong {
         mount -t proc proc /proc
         mount -t sysfs sysfs /sys
         mount -t tmpfs tmpfs "$HOME"
+        mount -t tmpfs tmpfs /run
+        mountpoint -q /dev || mount -t devtmpfs devtmpfs /dev
+        mkdir -p /dev/pts && mount -t devpts devpts /dev/pts
         mkdir "$HOME/lib" && ln -s /usr/lib/uml/modules "$HOME/lib/modules"
-        modprobe -a -d "$HOME" unix ipv6 veth vrf 8021q mpls_router mpls_iptunnel
+        modprobe -a -d "$HOME" unix ipv6 veth vrf 8021q mpls_router mpls_iptunnel ppp_async
         ip link set lo up
         "$JAVA_HOME/bin/java" -cp '%3$s' '-Dbindery.package=%4$s' %5$s '%6$s' "$HOME"
         echo "exit code $?"

@@ -7,7 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.process.RestartableProcess;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Runs {@link VrfLong} inside the guest: {@code VrfRun UNPACKED SCRATCH}. */
@@ -22,7 +24,14 @@ final class VrfRun {
     Path scratch = Path.of(arguments[1]);
     PackagedProgram program =
         PackagedProgram.ofLauncher(Path.of(arguments[0], "bindery/bin/bindery"), scratch);
-    Testbed.runHere(program, scratch, testbed -> run(new SingleNodeRelay(testbed, "any")));
+    Testbed.runHere(
+        program,
+        scratch,
+        testbed -> {
+          SingleNodeRelay relay = new SingleNodeRelay(testbed, "any");
+          run(relay);
+          learnWithBird(testbed, relay);
+        });
   }
 
   private static void run(SingleNodeRelay relay) throws Exception {
@@ -81,5 +90,49 @@ final class VrfRun {
                 RED + " table 100000",
                 PLAIN,
                 "3fff:1:400::/56 via fe80::4 dev port1 table 100000"));
+  }
+
+  /** Checks that BIRD accepts the routes of a PPP session, and of a restarted port in a VRF. */
+  private static void learnWithBird(Testbed testbed, SingleNodeRelay relay) throws Exception {
+    String config =
+        relay.write(
+            "bird.conf",
+            """
+        log stderr all;
+        router id 192.0.2.7;
+        ipv6 table blue;
+        protocol device {}
+        protocol kernel { learn; ipv6 { import where krt_source = 154; }; }
+        protocol kernel {
+          vrf "blue"; kernel table 100000; learn;
+          ipv6 { table blue; import where krt_source = 154; };
+        }
+        """);
+    RestartableProcess bird =
+        testbed.startProcess("bird", List.of("bird", "-f", "-c", config, "-s", config + ".ctl"));
+    bird.awaitLog("Started");
+    String pppd = "pppd nodetach noauth noip nolock local +ipv6";
+    testbed
+        .startProcess(
+            "pppd",
+            List.of(
+                "sh",
+                "-c",
+                "exec %1$s ifname line1 ipv6 ::1,::5 pty '%1$s notty ipv6 ::5,::1'"
+                    .formatted(pppd)))
+        .awaitLog("remote LL address");
+
+    relay.ip(
+        "link set port1 down\nlink set port1 up\naddress add 2001:db8:1::1/64 dev port1 nodad\n");
+    relay.tickToNow(); // An older lease would belong to an earlier session.
+    String interfaceId =
+        "00120005" + HexFormat.of().formatHex("line1".getBytes(StandardCharsets.US_ASCII));
+    relay.feed(
+        List.of(relay.put(5, "3fff:3:500::/56", hop(0, "2001:db8:3::1", "fe80::5", interfaceId))));
+
+    SingleNodeRelay.eventually(
+        () ->
+            assertThat(relay.output("birdc -s " + config + ".ctl show route table all"))
+                .contains("via fe80::1 on port1 onlink", "via fe80::5 on line1 onlink"));
   }
 }
