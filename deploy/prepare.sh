@@ -112,6 +112,14 @@ need_guest_kernel() {
   need_program modprobe kmod
 }
 
+# need_routing_programs: installs pppd, BIRD and FRR. The tests run their own daemons, so newly installed services are turned off.
+need_routing_programs() {
+  need_program pppd ppp
+  # systemctl fails on a machine without systemd.
+  command -v bird >/dev/null || { need_package bird2; systemctl disable --now bird 2>/dev/null || true; }
+  command -v vtysh >/dev/null || { need_package frr; systemctl disable --now frr 2>/dev/null || true; }
+}
+
 # need_python_grpc: installs gRPC for Debian's Python, and protoc to generate the message classes.
 need_python_grpc() {
   need_program /usr/bin/python3 python3
