@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
 import bindery.deploy.judge.BackupCheck;
-import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Node;
@@ -126,15 +125,14 @@ final class MissingDiskLong {
       configureAlone(first).start().awaitReady();
       DurableFiles.delete(second.dataDirectory());
       second.set("node", "n5").setMembers(List.of(first, second)).start().awaitListening();
-      PackagedProgram.CommandResult refused =
-          testbed
-              .program()
-              .run("member", "add", "n5", second.raftAddress(), "--server", first.apiAddress());
-      assertThat(refused.err()).contains("n5 cannot reach n1 at " + stored, "move-a-single-node");
+      assertAddFails(second, "n5 cannot reach n1 at " + stored);
 
       restoreFirstNode();
       first.start().awaitReady();
-      // The refusal has left the new node's directory usable.
+      second.start().awaitListening();
+      assertAddFails(second, "n5 has the data of another cluster");
+      second.stop();
+      DurableFiles.delete(second.dataDirectory());
       add(second);
       finish(List.of(first, second));
     }
@@ -189,6 +187,11 @@ final class MissingDiskLong {
       admin("member", "add", node.name(), node.raftAddress());
       node.awaitReady();
       admin("member", "promote", node.name());
+    }
+
+    private void assertAddFails(Node node, String message) {
+      String[] add = {"member", "add", node.name(), node.raftAddress(), "--server", first.apiAddress()};
+      assertThat(testbed.program().run(add).err()).contains(message);
     }
 
     /** Cuts the power. The nodes without disks start first, and must wait and then exit. */

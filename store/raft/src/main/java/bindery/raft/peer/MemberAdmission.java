@@ -183,9 +183,13 @@ public final class MemberAdmission implements ServerInterceptor {
               + " is not waiting to join a cluster (expected join: true in its configuration)");
     }
     // Members keep join: true. Only their own leader may invite them, to repeat a failed addition.
+    // A waiting node may also have recorded the leader before its restore, and would ignore it.
     Identity leader = request.getIdentity();
-    if (own.state() == DirectoryMarker.State.JOINED
-        && !recordedIdentity(leader.getNode()).equals(Optional.of(leader))) {
+    boolean knowsAnotherCluster =
+        recordedIdentity(leader.getNode())
+            .map(recorded -> !recorded.equals(leader))
+            .orElse(own.state() == DirectoryMarker.State.JOINED);
+    if (knowsAnotherCluster) {
       return Optional.of(
           String.format(
               "%s has the data of another cluster with the same name (expected an empty data"
