@@ -190,7 +190,9 @@ final class MissingDiskLong {
     }
 
     private void assertAddFails(Node node, String message) {
-      String[] add = {"member", "add", node.name(), node.raftAddress(), "--server", first.apiAddress()};
+      String[] add = {
+        "member", "add", node.name(), node.raftAddress(), "--server", first.apiAddress()
+      };
       assertThat(testbed.program().run(add).err()).contains(message);
     }
 

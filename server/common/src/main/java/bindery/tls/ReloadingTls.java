@@ -47,11 +47,9 @@ public final class ReloadingTls {
   private final ReloadingValue<TlsMaterial> material;
   private volatile long lastCheckNanos = System.nanoTime();
 
-  @GuardedBy("this")
-  private boolean isInvalidLogged;
+  @GuardedBy("this") private boolean isInvalidLogged;
 
-  @GuardedBy("this")
-  private Optional<String> loggedUsageWarning = Optional.empty();
+  @GuardedBy("this") private Optional<String> loggedUsageWarning = Optional.empty();
 
   private ReloadingTls(
       TlsFiles files,

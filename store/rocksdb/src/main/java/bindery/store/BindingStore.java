@@ -75,17 +75,13 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private volatile boolean closed;
   private final LogEntryApplier applier;
 
-  @GuardedBy("writeLock")
-  private RowBatch batch;
+  @GuardedBy("writeLock") private RowBatch batch;
 
-  @GuardedBy("writeLock")
-  private AppliedIndex written;
+  @GuardedBy("writeLock") private AppliedIndex written;
 
-  @GuardedBy("writeLock")
-  private @Nullable Throwable failure;
+  @GuardedBy("writeLock") private @Nullable Throwable failure;
 
-  @GuardedBy("writeLock")
-  private final List<ChangeListener> listeners = new ArrayList<>();
+  @GuardedBy("writeLock") private final List<ChangeListener> listeners = new ArrayList<>();
 
   private BindingStore(
       Path directory,
@@ -249,8 +245,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock")
-  private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
+  @GuardedBy("writeLock") private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {
     if (!listeners.isEmpty()) {
       long time = result.getClusterTimeMillis();
       List<BindingChange> changes = database.changeCollector().drain(DhcpTime.ofUnixMillis(time));
@@ -290,8 +285,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock")
-  private void write(RocksDbHandle database, AppliedIndex position) {
+  @GuardedBy("writeLock") private void write(RocksDbHandle database, AppliedIndex position) {
     batch.put(ColumnFamily.META, MetaKey.APPLIED.toBytes(), MetaRowCodec.encodeApplied(position));
     database.write(batch);
     written = position;
@@ -306,8 +300,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock")
-  private void checkWritable() {
+  @GuardedBy("writeLock") private void checkWritable() {
     if (closed) {
       throw new IllegalStateException("the store in " + directory + " is closed");
     }
@@ -521,8 +514,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     }
   }
 
-  @GuardedBy("writeLock")
-  private void flushAndRelease() {
+  @GuardedBy("writeLock") private void flushAndRelease() {
     try {
       if (failure == null) {
         flush();

@@ -53,14 +53,11 @@ public final class BootstrapGuard {
   private final Set<String> configuredNames;
   private final Consumer<String> onRefused;
 
-  @GuardedBy("this")
-  private String state;
+  @GuardedBy("this") private String state;
 
-  @GuardedBy("this")
-  private @Nullable Long firstSourceNanos;
+  @GuardedBy("this") private @Nullable Long firstSourceNanos;
 
-  @GuardedBy("this")
-  private boolean hasWarned;
+  @GuardedBy("this") private boolean hasWarned;
 
   private BootstrapGuard(DataDirectory directory, List<Member> members, Consumer<String> onRefused)
       throws IOException {
@@ -145,8 +142,7 @@ public final class BootstrapGuard {
     }
   }
 
-  @GuardedBy("this")
-  private boolean isGuarding() {
+  @GuardedBy("this") private boolean isGuarding() {
     return state.equals(NEW) || state.equals(IN_SERVICE);
   }
 
@@ -166,8 +162,7 @@ public final class BootstrapGuard {
         sender, directory.marker().node(), directory.path(), sender, file);
   }
 
-  @GuardedBy("this")
-  private void save(String next) throws IOException {
+  @GuardedBy("this") private void save(String next) throws IOException {
     if (next.equals(state)) {
       return;
     }

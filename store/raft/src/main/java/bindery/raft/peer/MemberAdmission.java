@@ -64,8 +64,7 @@ public final class MemberAdmission implements ServerInterceptor {
   private final DirectoryGate gate;
   private final Predicate<String> isMember;
 
-  @GuardedBy("this")
-  private final Set<String> acceptedBy = new HashSet<>();
+  @GuardedBy("this") private final Set<String> acceptedBy = new HashSet<>();
 
   private final Set<String> joiningNames = ConcurrentHashMap.newKeySet();
   private final Map<String, Bytes> rejectedIds = new ConcurrentHashMap<>();

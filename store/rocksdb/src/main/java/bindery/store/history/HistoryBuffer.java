@@ -32,14 +32,11 @@ public final class HistoryBuffer {
     }
   }
 
-  @GuardedBy("this")
-  private final Deque<Row> rows = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Row> rows = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long bytes;
+  @GuardedBy("this") private long bytes;
 
-  @GuardedBy("this")
-  private long completeFrom = NOT_STARTED;
+  @GuardedBy("this") private long completeFrom = NOT_STARTED;
 
   /** Notes that no record is missing from this time on, unless an earlier call already did. */
   public synchronized void start(LongSupplier time) {
