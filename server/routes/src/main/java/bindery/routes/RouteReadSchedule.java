@@ -97,6 +97,8 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
   public synchronized void onInterfaceChange(String name, boolean mayHaveLostRoutes) {
     if (mayHaveLostRoutes) {
       downDevices.add(name);
+      // With skip_notify_on_dev_down, a foreign route also disappears without a notification.
+      hasRelatedChange |= plan.hasForeignRoutes();
     }
     requestCheck(0);
   }

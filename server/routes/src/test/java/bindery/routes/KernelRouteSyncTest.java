@@ -175,6 +175,20 @@ final class KernelRouteSyncTest {
   }
 
   @Test
+  void foreignRoute_lostSilentlyWithItsInterface_makesWayWithinSeconds() throws IOException {
+    putForeign(MOVED);
+    installOne();
+    syncAfter(1);
+    assertThat(kernel.lines).isEmpty();
+    kernel.listeners.clear();
+    kernel.clear();
+    schedule.onInterfaceChange("eth2", true);
+    syncAfter(1);
+
+    assertHasOnlyOne();
+  }
+
+  @Test
   void foreignRoute_withTheSameMetric_isNotOverwrittenByARenewal() throws IOException {
     installOne();
     kernel.put(MOVED, FakeKernelRoutes.BOOT, RouteChange.METRIC, KernelRoute.NEVER);
