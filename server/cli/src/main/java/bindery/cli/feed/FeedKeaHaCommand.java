@@ -174,7 +174,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
     List<String> problems = new ArrayList<>();
     HaPeerChecks checks =
         new HaPeerChecks(
-            listenAddress(true, problems).getPort(),
+            listenAddress(true, problems),
             keaUrls(problems),
             securitySettings().tlsFiles(),
             () -> 0);

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +22,13 @@ public final class HaPeerChecks extends FeederChecks {
   private static final int HEARTBEAT_MILLIS_MAX = 15_000;
   private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
-  private final int listenPort;
+  private final InetSocketAddress listenAddress;
   private final List<URI> keaUrls;
   private final FeederTlsFiles tlsFiles;
   private final LongSupplier updateCount;
+
+  // The update count when each server's mismatch appeared. Earlier updates prove nothing about it.
+  private final Map<String, Long> updatesBeforeTlsMismatch = new HashMap<>();
 
   /**
    * Creates the checks.
@@ -32,8 +37,11 @@ public final class HaPeerChecks extends FeederChecks {
    * @param updateCount returns how many updates Kea has sent
    */
   public HaPeerChecks(
-      int listenPort, List<URI> keaUrls, FeederTlsFiles tlsFiles, LongSupplier updateCount) {
-    this.listenPort = listenPort;
+      InetSocketAddress listenAddress,
+      List<URI> keaUrls,
+      FeederTlsFiles tlsFiles,
+      LongSupplier updateCount) {
+    this.listenAddress = listenAddress;
     this.keaUrls = List.copyOf(keaUrls);
     this.tlsFiles = tlsFiles;
     this.updateCount = updateCount;
@@ -80,33 +88,35 @@ public final class HaPeerChecks extends FeederChecks {
       problems.put(KeaRequirement.HA_LISTENER, server + " opens no HA listener");
     }
     HaTlsChecks tls = new HaTlsChecks(relationship, tlsFiles);
-    Set<String> peerProblems = new LinkedHashSet<>();
-    checkFeederPeer(relationship, server, tls).ifPresent(peerProblems::add);
-    keaUrls.forEach(url -> tls.checkReads(url, hasListener).ifPresent(peerProblems::add));
-    if (!peerProblems.isEmpty()) {
-      problems.put(KeaRequirement.BACKUP_PEER, String.join("; ", peerProblems));
+    checkFeederPeer(relationship, server, tls)
+        .ifPresent(problem -> problems.put(KeaRequirement.BACKUP_PEER, problem));
+    Set<String> readProblems = new LinkedHashSet<>();
+    keaUrls.forEach(url -> tls.checkReads(url, hasListener).ifPresent(readProblems::add));
+    if (!readProblems.isEmpty()) {
+      problems.put(KeaRequirement.KEA_TLS, String.join("; ", readProblems));
     }
   }
 
-  // Backups on other hosts can have the same port, so one peer without a problem is enough.
   private Optional<String> checkFeederPeer(JsonNode relationship, String server, HaTlsChecks tls) {
-    Optional<String> tlsProblem = Optional.empty();
+    int listenPort = listenAddress.getPort();
+    List<JsonNode> peersOnPort = new ArrayList<>();
     boolean hasBackup = false;
     for (JsonNode peer : relationship.path("peers")) {
       boolean isBackup = peer.path("role").asText().equals("backup");
       hasBackup |= isBackup;
       if (isBackup && peer.path("url").asText().matches(".*:" + listenPort + "(/.*)?")) {
-        tlsProblem = tls.checkUpdates(peer);
-        if (tlsProblem.isEmpty()) {
-          return Optional.empty();
-        }
+        peersOnPort.add(peer);
       }
     }
-    if (tlsProblem.isPresent()) {
-      return tlsProblem;
+    // A proxy or a container can map the port or terminate TLS, which an update proves.
+    long updates = updateCount.getAsLong();
+    Optional<String> mismatch = tls.checkUpdates(peersOnPort, listenAddress);
+    if (mismatch.isPresent()) {
+      long updatesBefore = updatesBeforeTlsMismatch.computeIfAbsent(server, unused -> updates);
+      return updates > updatesBefore ? Optional.empty() : mismatch;
     }
-    // A proxy or a container can map the port, which an update proves.
-    return hasBackup && updateCount.getAsLong() > 0
+    updatesBeforeTlsMismatch.remove(server);
+    return !peersOnPort.isEmpty() || (hasBackup && updates > 0)
         ? Optional.empty()
         : Optional.of(server + " has no backup peer on port " + listenPort);
   }

@@ -5,7 +5,9 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Compares the TLS settings of one HA relationship with the feeder's, in both directions. It opens
@@ -25,8 +27,27 @@ final class HaTlsChecks {
     this.feeder = feeder;
   }
 
-  /** Returns why Kea cannot send updates to the feeder, which is this peer. */
-  Optional<String> checkUpdates(JsonNode peer) {
+  /**
+   * Returns why Kea cannot send updates to the feeder. A peer at another address, such as a proxy,
+   * is skipped. With a wildcard address any peer can be the feeder, so one without a problem is
+   * enough.
+   */
+  Optional<String> checkUpdates(List<JsonNode> peers, InetSocketAddress listenAddress) {
+    boolean isWildcard =
+        !listenAddress.isUnresolved() && listenAddress.getAddress().isAnyLocalAddress();
+    Optional<String> problem = Optional.empty();
+    for (JsonNode peer : peers) {
+      if (isWildcard || isAt(peer, () -> listenAddress)) {
+        problem = checkUpdates(peer);
+        if (problem.isEmpty()) {
+          break;
+        }
+      }
+    }
+    return problem;
+  }
+
+  private Optional<String> checkUpdates(JsonNode peer) {
     if (!usesTls(peer)) {
       return feeder.certificate().isEmpty()
           ? Optional.empty()
@@ -54,7 +75,7 @@ final class HaTlsChecks {
   Optional<String> checkReads(URI url, boolean hasListener) {
     for (JsonNode peer : relationship.path("peers")) {
       boolean isThisServer = peer.path("name").equals(relationship.path("this-server-name"));
-      if ((hasListener || !isThisServer) && isAt(peer, url)) {
+      if ((hasListener || !isThisServer) && isAt(peer, () -> addressOf(url))) {
         if (usesTls(peer) != isHttps(url)) {
           return Optional.of(
               usesTls(peer)
@@ -127,9 +148,9 @@ final class HaTlsChecks {
     }
   }
 
-  private static boolean isAt(JsonNode peer, URI url) {
+  private static boolean isAt(JsonNode peer, Supplier<InetSocketAddress> address) {
     try {
-      return addressOf(URI.create(peer.path("url").asText())).equals(addressOf(url));
+      return addressOf(URI.create(peer.path("url").asText())).equals(address.get());
     } catch (IllegalArgumentException e) {
       return false; // Kea does not start with this peer
     }

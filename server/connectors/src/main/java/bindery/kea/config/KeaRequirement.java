@@ -120,6 +120,12 @@ public enum KeaRequirement {
       Impact.LEASES,
       "The feeder cannot read existing leases, or repair missed updates",
       "Set `\"multi-threading\": { \"enable-multi-threading\": true }` in `Dhcp6`, and the same with `\"http-dedicated-listener\": true` next to `peers`"),
+  KEA_TLS(
+      Feeders.HA,
+      "The feeder's [TLS settings](#tls-and-passwords) match those of the servers in `--kea`",
+      Impact.LEASES,
+      "The feeder cannot read existing leases, or repair missed updates",
+      "Correct the feeder's options, and restart the feeder"),
   PAIR_URLS(
       Feeders.HA,
       "`--kea` lists every server of a pair or hub",
@@ -222,6 +228,7 @@ public enum KeaRequirement {
           LINK_IMPORT,
           MISSED_GRANTS,
           LEASE_FILE,
+          KEA_TLS,
           PAIR_URLS ->
           false;
     };

@@ -19,7 +19,7 @@ public final class HaCheckFactory {
         new KeaChecker(
             connector.links().monitor(),
             new HaPeerChecks(
-                connector.address().getPort(),
+                connector.address(),
                 options.keaUrls(),
                 options.security().tlsFiles(),
                 () -> HaMetrics.leaseUpdates(connector.metrics())),

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.ha.options.CertificateFiles;
 import bindery.v1.Finding;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests which combinations of Kea's and the feeder's TLS settings fail the check backup-peer. */
+/** Tests which combinations of Kea's and the feeder's TLS settings fail a check. */
 final class HaTlsChecksTest {
   private static final String CONFIG =
       """
@@ -66,27 +70,27 @@ final class HaTlsChecksTest {
       delimiter = '|',
       textBlock =
           """
-          -        | -   | - - -                   | http http   | ''
-          tls      | -   | own authority authority | https https | ''
-          -        | tls | own - -                 | http http   | ''
-          optional | off | - - authority           | https https | ''
-          hidden   | -   | stranger stranger -     | https https | ''
-          tls      | -   | - - -                   | http http   | the feeder listens without it
-          -        | tls | - - -                   | http http   | the feeder listens without it
-          -        | -   | own - -                 | http http   | Kea connects without TLS
-          tls      | off | own - authority         | https https | Kea connects without TLS
-          tls      | -   | own - authority         | http https  | uses TLS at http://127.0.0.1:8005/
-          tls      | -   | own - authority         | https http  | uses TLS at http://[::1]:8005/
-          -        | -   | - - -                   | https http  | uses no TLS at https://127.0.0.1
-          tls      | off | - - authority           | https https | requires a TLS client certificate
-          tls      | -   | own - -                 | https https | set --kea-authority
-          tls      | -   | own - stranger          | https https | set --kea-authority
-          tls      | -   | own stranger authority  | https https | set --client-authority
-          optional | -   | stranger - authority    | https https | Kea does not trust the feeder
-          unnamed  | -   | own - authority         | https https | does not name 127.0.0.1
+          -        | -   | - - -                   | http http   | ''                  | ''
+          tls      | -   | own authority authority | https https | ''                  | ''
+          -        | tls | own - -                 | http http   | ''                  | ''
+          optional | off | - - authority           | https https | ''                  | ''
+          hidden   | -   | stranger stranger -     | https https | ''                  | ''
+          tls      | -   | - - -                   | http http   | backup-peer kea-tls | the feeder listens without it
+          -        | tls | - - -                   | http http   | backup-peer         | the feeder listens without it
+          -        | -   | own - -                 | http http   | backup-peer         | Kea connects without TLS
+          tls      | off | own - authority         | https https | backup-peer         | Kea connects without TLS
+          tls      | -   | own - authority         | http https  | kea-tls             | uses TLS at http://127.0.0.1:8005/
+          tls      | -   | own - authority         | https http  | kea-tls             | uses TLS at http://[::1]:8005/
+          -        | -   | - - -                   | https http  | kea-tls             | uses no TLS at https://127.0.0.1
+          tls      | off | - - authority           | https https | kea-tls             | requires a TLS client certificate
+          tls      | -   | own - -                 | https https | kea-tls             | set --kea-authority
+          tls      | -   | own - stranger          | https https | kea-tls             | set --kea-authority
+          tls      | -   | own stranger authority  | https https | backup-peer         | set --client-authority
+          optional | -   | stranger - authority    | https https | backup-peer         | Kea does not trust the feeder
+          unnamed  | -   | own - authority         | https https | kea-tls             | does not name 127.0.0.1
           """)
   void settings_failOnlyIfTheyCannotWork(
-      String relationship, String peer, String files, String schemes, String problem)
+      String relationship, String peer, String files, String schemes, String names, String problem)
       throws Exception {
     String config = CONFIG.formatted(SETTINGS.get(relationship), SETTINGS.get(peer));
 
@@ -95,26 +99,60 @@ final class HaTlsChecksTest {
     if (problem.isEmpty()) {
       assertThat(findings).isEmpty();
     } else {
-      assertThat(findings).extracting(Finding::getName).containsExactly("backup-peer");
+      assertThat(findings).extracting(Finding::getName).containsExactly(names.split(" ", -1));
       assertThat(findings.get(0).getMessage()).contains("TLS", problem);
+      assertThat(findings.get(0).getMissesUpdates()).isEqualTo(names.contains("backup-peer"));
+      assertThat(findings).allMatch(Finding::getHidesLeases);
     }
   }
 
-  private static List<Finding> check(String config, String[] files, String[] schemes)
-      throws Exception {
+  @Test
+  void tlsProxy_onAnotherAddress_passesBeforeTheFirstUpdate() throws Exception {
+    HaPeerChecks checks =
+        new HaPeerChecks(
+            new InetSocketAddress("127.0.0.2", 8_765), List.of(), FeederTlsFiles.NONE, () -> 0);
+
+    assertThat(check(CONFIG.formatted("", TLS), checks)).isEmpty();
+  }
+
+  @Test
+  void tlsMismatch_isOverruledOnlyByLaterUpdates() throws Exception {
+    AtomicLong updates = new AtomicLong();
+    HaPeerChecks checks =
+        new HaPeerChecks(
+            new InetSocketAddress(8_765), List.of(), FeederTlsFiles.NONE, updates::get);
+    for (int round = 0; round < 2; round++) {
+      assertThat(check(CONFIG.formatted("", ""), checks)).isEmpty();
+      updates.incrementAndGet();
+      assertThat(check(CONFIG.formatted("", TLS), checks))
+          .extracting(Finding::getName)
+          .containsExactly("backup-peer");
+
+      updates.incrementAndGet();
+      assertThat(check(CONFIG.formatted("", TLS), checks)).isEmpty();
+      assertThat(check(CONFIG.formatted("'heartbeat-delay': 5000,", TLS), checks)).isEmpty();
+    }
+  }
+
+  private static List<Finding> check(String config, HaPeerChecks checks) throws Exception {
     Path file = directory.resolve("kea.conf");
     Files.writeString(file, config.replace('\'', '"').replace("DIR", directory.toString()));
     KeaConfigMonitor monitor =
         new KeaConfigMonitor(Optional.empty(), Optional.of(file), List.of(), Map.of(), () -> 0);
+    return KeaChecker.checkOnce(monitor.poll(), checks, Set.of());
+  }
+
+  private static List<Finding> check(String config, String[] files, String[] schemes)
+      throws Exception {
     HaPeerChecks checks =
         new HaPeerChecks(
-            8_765,
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 8_765),
             List.of(
                 URI.create(schemes[0] + "://127.0.0.1:8005/"),
                 URI.create(schemes[1] + "://[::1]:8005/")),
             new FeederTlsFiles(certificate(files[0]), certificate(files[1]), certificate(files[2])),
             () -> 1); // an update from before Kea got TLS must not hide a problem
-    return KeaChecker.checkOnce(monitor.poll(), checks, Set.of());
+    return check(config, checks);
   }
 
   private static Optional<Path> certificate(String alias) {

@@ -9,6 +9,7 @@ import bindery.kea.config.KeaRequirement;
 import bindery.v1.Finding;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -96,7 +97,9 @@ final class KeaCheckerTest {
   }
 
   private KeaChecker ha(long updates, URI... urls) {
-    return checker(new HaPeerChecks(8_765, List.of(urls), FeederTlsFiles.NONE, () -> updates));
+    return checker(
+        new HaPeerChecks(
+            new InetSocketAddress(8_765), List.of(urls), FeederTlsFiles.NONE, () -> updates));
   }
 
   private static List<String> names(KeaChecker checker) throws InterruptedException {
