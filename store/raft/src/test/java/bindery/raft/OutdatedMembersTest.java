@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.base.DurableFiles;
 import bindery.model.Member;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.ReplicaOptions;
@@ -22,6 +23,7 @@ final class OutdatedMembersTest {
   void emptyNodeThatListsOnlyItself_isStoppedByARealMember(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+      awaitJoined(cluster, "n2");
       cluster.crash("n1");
       cluster.with(
           options ->
@@ -35,6 +37,25 @@ final class OutdatedMembersTest {
       cluster.crash("n2");
       assertThatThrownBy(() -> cluster.start("n1"))
           .hasMessageContaining("member n2 has recorded a different data directory for n1");
+    }
+  }
+
+  @Test
+  void nodeThatOnlyWaitsToJoin_stopsNoNewCluster(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+      Member waiting = cluster.joiningMember("n2");
+      Replica second = cluster.start("n2");
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> second.parts().knownMembers.directoryId("n1").isPresent());
+      cluster.crash("n1");
+      DurableFiles.delete(cluster.dataDirectory("n1"));
+      Replica rebuilt = cluster.start("n1");
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> second.refusedMembers().contains("n1"));
+      assertThat(cluster.failures()).isEmpty();
+      assertThatThrownBy(() -> add(rebuilt, waiting))
+          .hasMessageContaining("n2 has the data of another cluster");
     }
   }
 
@@ -67,18 +88,22 @@ final class OutdatedMembersTest {
                   TestCluster.asSingleNodeCluster(
                       options, TestCluster.NAME, options.identity().dataDirectory()))
           .startAll();
-      await()
-          .atMost(TestCluster.TIMEOUT)
-          .until(
-              () ->
-                  TestCluster.marker(cluster.dataDirectory("n2")).state()
-                      == DirectoryMarker.State.JOINED);
+      awaitJoined(cluster, "n2");
       cluster.stop("n2");
       cluster.with(options -> configure(options, old, true)).start("n2");
 
       assertThatThrownBy(() -> add(cluster.get("n1"), old))
           .hasMessageContaining("n2 has the data of another cluster");
     }
+  }
+
+  private static void awaitJoined(TestCluster cluster, String node) {
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(
+            () ->
+                TestCluster.marker(cluster.dataDirectory(node)).state()
+                    == DirectoryMarker.State.JOINED);
   }
 
   private static void add(Replica leader, Member member) throws Exception {

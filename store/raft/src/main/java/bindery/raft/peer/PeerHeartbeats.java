@@ -9,6 +9,7 @@ import bindery.peer.v1.Identity;
 import bindery.peer.v1.Progress;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.storage.DataDirectory;
+import bindery.raft.storage.DirectoryMarker;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
@@ -188,7 +189,10 @@ public final class PeerHeartbeats {
             .setIdentity(admission.identity())
             .setProgress(progress.get())
             .setHasQuorum(voters >= peers.majority());
-    admission.recordedIdentity(member).ifPresent(request::setRecipient);
+    // A node that only waits to join has no data, so its record must not stop anybody.
+    if (directory.marker().state() == DirectoryMarker.State.JOINED) {
+      admission.recordedIdentity(member).ifPresent(request::setRecipient);
+    }
     return request.build();
   }
 
