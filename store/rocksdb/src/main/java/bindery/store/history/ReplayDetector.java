@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -114,8 +115,12 @@ final class ReplayDetector {
             && isObserved.test(period));
   }
 
-  /** Judges a recorded period. */
-  Verdict judgeEnded(Period period) {
+  /**
+   * Judges a recorded period.
+   *
+   * @param isRecordedInGap whether its source had a gap when it was recorded, as during a resync
+   */
+  Verdict judgeEnded(Period period, BooleanSupplier isRecordedInGap) {
     End first = firstEnd(period);
     if (first == null) {
       return Verdict.GENUINE;
@@ -130,6 +135,10 @@ final class ReplayDetector {
       return mayBeSecondGrant(period, first)
           ? Verdict.GENUINE
           : new Verdict(true, first.latest + 1);
+    }
+    // No replay ended this period, so the server may have got the lease back with its old CLT.
+    if (!period.hasReportedEnd() && !isRecordedInGap.getAsBoolean()) {
+      return new Verdict(true, first.latest + 1);
     }
     return mayBeSecondGrant(period, first) ? new Verdict(false, first.latest + 1) : Verdict.REPLAY;
   }

@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap;
 import bindery.model.DhcpTime;
+import bindery.store.apply.source.FeederSessions;
 import bindery.store.model.SourceMode;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -49,19 +50,12 @@ record SourceActivity(long followedFrom, long lastContact, long removedAt) {
             || source.getFeedersList().stream().anyMatch(Feeder::hasCoverage);
     return new SourceActivity(
         isFollowed ? earliest(followed) : Long.MAX_VALUE,
-        DhcpTime.ofUnixMillis(lastContactMillis(source)),
+        DhcpTime.ofUnixMillis(FeederSessions.lastContactMillis(source)),
         Long.MAX_VALUE);
   }
 
   private static long earliest(LongStream.Builder unixSeconds) {
     return unixSeconds.build().map(DhcpTime::ofUnixSeconds).min().orElse(Long.MAX_VALUE);
-  }
-
-  /** Returns the time of the last contact in milliseconds since 1970. A confirmation counts. */
-  static long lastContactMillis(Source source) {
-    return source.getFeedersList().stream()
-        .mapToLong(Feeder::getLastItemMillis)
-        .reduce(source.getLastItemMillis(), Math::max);
   }
 
   /** Returns the last second in which a grant that the source has reported can be valid. */

@@ -276,7 +276,8 @@ public final class TimelineReader {
               if (!extendBackTo(period)) {
                 return false;
               }
-              Verdict verdict = replays.judgeEnded(period);
+              Verdict verdict =
+                  replays.judgeEnded(period, () -> coverage.hasGapAt(period.source(), recordedAt));
               if (verdict.isListed() && mayRepeatPurgedPeriod(period, recordedAt)) {
                 verdict = new Verdict(true, period.cltt() + 1);
               }

@@ -138,6 +138,23 @@ final class HistoryOnHoldTest extends TimelineTestBase {
   }
 
   @Test
+  void otherSource_thatStoppedBeforeTheLastRenewal_leavesTheDoubt() {
+    ApplyFixture.Feed kea = hold(LEVEL_SUPPORTED);
+    ApplyFixture.Feed former = cluster.feed("former", "one");
+    resync(former, 260, renewal(20).copy());
+    confirm(former, 260, 270);
+    send(kea, 400, renewal(400).item());
+    cluster.stepOnce();
+    send(kea, 800, renewal(800).item());
+    confirm(kea, 100, 890);
+    resync(kea, 900, reported());
+    cluster.stepOnce();
+    confirm(kea, 900, 1_000);
+
+    assertThat(unknown(950, 950)).contains("ON_HOLD 950..950");
+  }
+
+  @Test
   void removalOfTheSource_keepsTheTimeOfTheHoldUnknown() {
     var unused = hold(LEVEL_SUPPORTED);
     cluster.apply(Command.newBuilder().setRemoveSource(RemoveSource.newBuilder().setSource("kea")));

@@ -3,6 +3,7 @@ package bindery.store.history;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
 import bindery.log.v1.Settings;
 import bindery.model.Duid;
@@ -87,6 +88,23 @@ final class ReplayDetectorTest extends TimelineTestBase {
 
     assertThat(unknown(1, 599)).containsExactly("END_UNKNOWN 31..599");
     assertThat(unknown(300, 300)).hasSize(1);
+  }
+
+  @Test
+  void deletedLease_restoredWithItsCltAndThenMoved_isNotACertainNobody() {
+    ApplyFixture.Feed kea = start();
+    cluster.settings(Settings.newBuilder().setRetainEndedSeconds(60).setRetainHistorySeconds(DAY));
+    Item grant = at(10, X).line("one", "fe80::1").put(P).item();
+    send(kea, 10, grant);
+    send(kea, 30, endedAt(30, at(10, X).end(P)));
+    confirm(kea, 0, 199);
+    purgeAt(200);
+    send(kea, 200, grant);
+    send(kea, 400, at(400, X).line("two", "fe80::1").put(P).item());
+    confirm(kea, 0, 600);
+
+    assertThat(periods(300, 300)).singleElement().asString().startsWith("X ");
+    assertThat(unknown(300, 300)).containsExactly("END_UNKNOWN 300..300");
   }
 
   @Test

@@ -9,7 +9,7 @@ import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
-import java.util.Set;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,8 @@ public final class HoldDoubts {
   private final SweepHolds holds;
   private final LevelRules rules;
   private final long now;
-  private @Nullable Set<Integer> followedSources;
+  // By id, for the sources that have a long-running feeder.
+  private @Nullable Map<Integer, Long> lastContactMillis;
 
   /** Creates the view at cluster time {@code now}, in seconds since 2000. */
   public HoldDoubts(RowReader reader, SweepHolds holds, LevelRules rules, long now) {
@@ -62,7 +63,9 @@ public final class HoldDoubts {
         && holds.isAnyHeldOrApproved()
         && lease.holders().stream().anyMatch(holder -> wasOmittedWhileLive(holder, lease))
         && lease.holders().stream()
-            .allMatch(holder -> wasOmittedWhileLive(holder, lease) || !isFollowed(holder.source()));
+            .allMatch(
+                holder ->
+                    wasOmittedWhileLive(holder, lease) || !isFollowed(holder.source(), lease));
   }
 
   // A resync never lists expired leases, so omitting one does not show that it ended early.
@@ -74,14 +77,16 @@ public final class HoldDoubts {
         .isPresent();
   }
 
-  private boolean isFollowed(int source) {
-    if (followedSources == null) {
-      followedSources =
+  // A source that was last heard before the CLT, as after a migration, never saw this renewal, so
+  // it cannot show that the client still has the lease.
+  private boolean isFollowed(int source, LeaseRecord lease) {
+    if (lastContactMillis == null) {
+      lastContactMillis =
           FeederSessions.readSources(reader).stream()
               .filter(each -> each.getFeedersList().stream().anyMatch(Feeder::hasCoverage))
-              .map(Source::getId)
-              .collect(Collectors.toSet());
+              .collect(Collectors.toMap(Source::getId, FeederSessions::lastContactMillis));
     }
-    return followedSources.contains(source);
+    Long millis = lastContactMillis.get(source);
+    return millis != null && DhcpTime.ofUnixMillis(millis) >= lease.cltt();
   }
 }
