@@ -21,15 +21,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the direct memory of gRPC responses that clients have not read, because leasequery answers
  * need that memory too.
  *
  * <p>gRPC buffers a whole message, and keeps it after the service has closed the call, for as long
- * as the client stays connected. So this class resets such a call after a timeout. It also fails a
- * call with UNAVAILABLE instead of adding a large message to too many unread ones. Each service has
- * its own limit, so that lookups cannot block feeders.
+ * as the client stays connected. So this class resets such a call after a timeout, if its message
+ * is large or memory is short. Other calls stay, because a reset hides the status that tells a
+ * paused client to call again. This class also fails a call with UNAVAILABLE instead of adding a
+ * large message to too many unread ones. Each service has its own limit, so that lookups cannot
+ * block feeders.
  */
 final class UnreadResponseGuard extends ServerStreamTracer.Factory implements ServerInterceptor {
   private static final long BYTES_MAX = 64 << 20;
@@ -79,7 +82,7 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
     // gRPC cancels this context when the call has ended and its buffers are free.
     Context context = Context.current();
     GuardedCall<Q, R> guarded = new GuardedCall<>(call, context);
-    context.addListener(ended -> guarded.setUnread(0), Runnable::run);
+    context.addListener(ended -> guarded.onEnded(), Runnable::run);
     return next.startCall(guarded, headers);
   }
 
@@ -89,6 +92,8 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
     private volatile boolean isRefused;
 
     @GuardedBy("this") private long unreadBytes;
+
+    @GuardedBy("this") private @Nullable Future<?> timer;
 
     GuardedCall(ServerCall<Q, R> call, Context context) {
       super(call);
@@ -127,16 +132,34 @@ final class UnreadResponseGuard extends ServerStreamTracer.Factory implements Se
         return;
       }
       super.close(status, trailers);
+      startTimer();
+    }
+
+    private synchronized void startTimer() {
       try {
-        Future<?> timer = afterTimeout.apply(this::reset);
-        context.addListener(ended -> timer.cancel(false), Runnable::run);
+        timer = context.isCancelled() ? null : afterTimeout.apply(this::onTimeout);
       } catch (RejectedExecutionException e) {
         // The server has stopped, which freed all buffers.
       }
     }
 
-    private void reset() {
-      PARENT.get(context).cancel(new TimeoutException("the client did not read the response"));
+    private void onTimeout() {
+      if (isMemoryNeeded()) {
+        PARENT.get(context).cancel(new TimeoutException("the client did not read the response"));
+      } else {
+        startTimer();
+      }
+    }
+
+    private synchronized boolean isMemoryNeeded() {
+      return unreadBytes > SMALL_MESSAGE_BYTES || serviceBytes.get() >= bytesMax / 2;
+    }
+
+    synchronized void onEnded() {
+      setUnread(0);
+      if (timer != null) {
+        timer.cancel(false);
+      }
     }
   }
 }

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LookupGrpc;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
@@ -39,11 +40,13 @@ final class UnreadResponseGuardTest {
     return LeaseHistoryRequest.newBuilder().setAddress("a".repeat(size)).build();
   }
 
-  private static void callWithoutReading(ManagedChannel channel) {
+  @CanIgnoreReturnValue
+  private static ClientCall<?, ?> callWithoutReading(ManagedChannel channel, int size) {
     var call = channel.newCall(LookupGrpc.getGetLeaseHistoryMethod(), CallOptions.DEFAULT);
     call.start(new ClientCall.Listener<>() {}, new Metadata());
-    call.sendMessage(request(LARGE));
+    call.sendMessage(request(size));
     call.halfClose();
+    return call;
   }
 
   @Test
@@ -63,7 +66,17 @@ final class UnreadResponseGuardTest {
             .build();
     try {
       var stub = LookupGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.MINUTES);
-      callWithoutReading(channel);
+      // A small response keeps its call, so that a paused client still gets the real status.
+      ClientCall<?, ?> paused = callWithoutReading(channel, LARGE / 8);
+      await().atMost(TIMEOUT).until(() -> timers.getQueue().size() == 1);
+      Runnable firstTimeout = timers.getQueue().element();
+      timers.remove(firstTimeout);
+      firstTimeout.run();
+      assertThat(timers.getQueue()).as("the next timeout").hasSize(1);
+      paused.request(1);
+      await().atMost(TIMEOUT).until(() -> timers.getQueue().isEmpty());
+
+      callWithoutReading(channel, LARGE);
       await().atMost(TIMEOUT).until(() -> timers.getQueue().size() == 1);
       Runnable timeout = timers.getQueue().element();
 
