@@ -4,7 +4,6 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap;
 import bindery.model.DhcpTime;
-import bindery.store.apply.source.FeederSessions;
 import bindery.store.model.SourceMode;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param followedFrom when its first long-running feeder started
  * @param lastContact when one of its feeders last sent anything
  */
-record SourceActivity(long followedFrom, long lastContact, long removedAt) {
+public record SourceActivity(long followedFrom, long lastContact, long removedAt) {
   /**
    * Derives the times from a source and its stored gaps.
    *
@@ -50,12 +49,19 @@ record SourceActivity(long followedFrom, long lastContact, long removedAt) {
             || source.getFeedersList().stream().anyMatch(Feeder::hasCoverage);
     return new SourceActivity(
         isFollowed ? earliest(followed) : Long.MAX_VALUE,
-        DhcpTime.ofUnixMillis(FeederSessions.lastContactMillis(source)),
+        DhcpTime.ofUnixMillis(lastContactMillis(source)),
         Long.MAX_VALUE);
   }
 
   private static long earliest(LongStream.Builder unixSeconds) {
     return unixSeconds.build().map(DhcpTime::ofUnixSeconds).min().orElse(Long.MAX_VALUE);
+  }
+
+  /** Returns the time of the last contact in milliseconds since 1970. A confirmation counts. */
+  public static long lastContactMillis(Source source) {
+    return source.getFeedersList().stream()
+        .mapToLong(Feeder::getLastItemMillis)
+        .reduce(source.getLastItemMillis(), Math::max);
   }
 
   /** Returns the last second in which a grant that the source has reported can be valid. */

@@ -10,7 +10,6 @@ import bindery.log.v1.SourceGap.Reason;
 import bindery.log.v1.SourceGaps;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
-import bindery.store.apply.source.FeederSessions;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
@@ -111,7 +110,7 @@ public sealed class SourceGapLog permits Level5GapLog {
     SourceGap.Builder removal =
         gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId());
     if (MetaRowCodec.readRules(reader).recordsLastContactAtRemoval()) {
-      removal.setLastItem(FeederSessions.lastContactMillis(source) / 1_000);
+      removal.setLastItem(SourceActivity.lastContactMillis(source) / 1_000);
     }
     closed.add(removal.build());
   }

@@ -233,13 +233,6 @@ public final class FeederSessions {
     return false;
   }
 
-  /** Returns the time of the last contact in milliseconds since 1970. A confirmation counts. */
-  public static long lastContactMillis(Source source) {
-    return source.getFeedersList().stream()
-        .mapToLong(Feeder::getLastItemMillis)
-        .reduce(source.getLastItemMillis(), Math::max);
-  }
-
   public static Feeder.@Nullable Builder findFeeder(Source.Builder source, String name) {
     for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
       if (feeder.getName().equals(name)) {

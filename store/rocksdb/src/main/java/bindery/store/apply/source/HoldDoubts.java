@@ -5,6 +5,7 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
+import bindery.store.history.SourceActivity;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.HoldingSource;
@@ -84,7 +85,7 @@ public final class HoldDoubts {
       lastContactMillis =
           FeederSessions.readSources(reader).stream()
               .filter(each -> each.getFeedersList().stream().anyMatch(Feeder::hasCoverage))
-              .collect(Collectors.toMap(Source::getId, FeederSessions::lastContactMillis));
+              .collect(Collectors.toMap(Source::getId, SourceActivity::lastContactMillis));
     }
     Long millis = lastContactMillis.get(source);
     return millis != null && DhcpTime.ofUnixMillis(millis) >= lease.cltt();
