@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>gRPC buffers a whole message, and keeps it after the service has closed the call, for as long
  * as the client stays connected. So this class resets such a call after a timeout, if its message
- * is large or memory is short. Other calls stay, because a reset hides the status that tells a
+ * is large or memory is short. Other calls stay, because a reset hides the status that leads a
  * paused client to call again. This class also fails a call with UNAVAILABLE instead of adding a
  * large message to too many unread ones. Each service has its own limit, so that lookups cannot
  * block feeders.
