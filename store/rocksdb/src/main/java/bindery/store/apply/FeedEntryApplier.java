@@ -207,7 +207,8 @@ final class FeedEntryApplier {
               + source.getName()
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
-    if (first == 0 && rules.recordsServerClocks() && group.getSourceClockMillis() != 0) {
+    boolean reportsClock = group.getSourceClockMillis() != 0 && !feeder.hasGuest();
+    if (first == 0 && rules.recordsServerClocks() && reportsClock) {
       ServerClock.observe(feeder, group.getSourceClockMillis(), stampMillis, time, rules);
     }
     startMarkingIfNeeded(source);
@@ -223,6 +224,10 @@ final class FeedEntryApplier {
       ItemResult.Builder result;
       if (sequence <= feeder.getLastSequence()) {
         result = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.SEEN_BEFORE);
+      } else if (feeder.hasGuest()) {
+        result = applyGuestItem(group.getItems(i), prefetcher, i, source, feeder, sequence);
+        feeder.setLastSequence(sequence);
+        sessions.markSeen(feeder);
       } else {
         Item item = group.getItems(i);
         gaps.beforeItem(source, feeder, item);
@@ -242,7 +247,7 @@ final class FeedEntryApplier {
         results.addItems(result.setIndex(i));
       }
     }
-    if (group.getSourceClockMillis() != 0) {
+    if (reportsClock) {
       source.setSkewMillis(group.getSourceClockMillis() - time.unixMillis());
       observer.recordClockSkew(source.getId(), source.getSkewMillis());
     }
@@ -339,6 +344,40 @@ final class FeedEntryApplier {
     };
   }
 
+  /**
+   * Applies only exchanges. A guest has no clock, confirmations or sweeps, and keeps no source
+   * alive.
+   */
+  private ItemResult.@Nullable Builder applyGuestItem(
+      Item item,
+      ExchangePrefetcher prefetcher,
+      int i,
+      Source.Builder source,
+      Feeder.Builder guest,
+      long sequence) {
+    return switch (item.getKindCase()) {
+      case EXCHANGE -> {
+        ItemResult.Builder result =
+            part.applier()
+                .apply(
+                    prefetcher,
+                    i,
+                    origin(source, guest, sequence),
+                    new CurrentStateRule(source, guest, time));
+        source.setLastGuestExchange(time.unixSeconds());
+        var unused = part.overlay().takeGrantsDuringHold(); // they end no prefix on hold
+        yield result;
+      }
+      case UNCHANGED -> resultOf(item.getUnchanged());
+      case BEGIN_SYNC, END_SYNC -> {
+        guest.getGuestBuilder().setIsReplaying(item.getBeginSync().getReplaysJournal());
+        yield null;
+      }
+      case ALIVE, COVERAGE, VOID -> null;
+      case KIND_NOT_SET -> rejectedAsEmpty();
+    };
+  }
+
   private ItemOrigin origin(Source.Builder source, Feeder.Builder feeder, long sequence) {
     return new ItemOrigin(
         source.getId(),
@@ -364,6 +403,10 @@ final class FeedEntryApplier {
       return rejected(RejectReason.MALFORMED_ITEM, String.valueOf(e.getMessage()));
     }
     markFedUnlessSyncing(source);
+    return resultOf(item);
+  }
+
+  private static ItemResult.@Nullable Builder resultOf(Unchanged item) {
     return item.getStaleLeasesCount() == 0
         ? null
         : ItemResult.newBuilder()
@@ -426,36 +469,10 @@ final class FeedEntryApplier {
         (rules.storesMarks() && FeederSessions.isNew(source))
             || (rules.countsLeases() && part.overlay().counts().areAllMarked(source.getId()));
     markFed(source);
-    Sweep.Builder sweep = newSweep(source, feeder, isCounted);
-    boolean keepsHold = rules.keepsHolds() && !isCounted;
-    jobs.removeIf(
-        job ->
-            job.hasSweep()
-                && job.getSweep().getSourceId() == source.getId()
-                && !(keepsHold && SweepHolds.isHold(job)));
-    var unused = jobs.add(Job.newBuilder().setSweep(sweep));
+    new SweepStarter(jobs, rules, time).start(source, feeder, isCounted);
+    feeder.clearTakeoverGeneration();
     startMarkingIfNeeded(source);
     return null;
-  }
-
-  private Sweep.Builder newSweep(Source.Builder source, Feeder.Builder feeder, boolean isCounted) {
-    Sweep.Builder sweep =
-        Sweep.newBuilder()
-            .setSource(source.getName())
-            .setSourceId(source.getId())
-            .setGeneration(feeder.getSyncGeneration())
-            .setPhase(isCounted ? Sweep.Phase.SWEEPING : Sweep.Phase.COUNTING)
-            .setIsEmpty(rules.storesMarks());
-    if (rules.doubtsLeasesOnHold()) {
-      sweep.setResyncEnded(time.unixSeconds());
-      // This sweep replaces an approved one, whose remaining leases must stay in doubt.
-      jobs.find(
-              job ->
-                  job.getSweep().getIsApproved() && job.getSweep().getSourceId() == source.getId())
-          .ifPresent(
-              job -> sweep.setIsApproved(true).setResyncEnded(job.getSweep().getResyncEnded()));
-    }
-    return sweep;
   }
 
   private static ItemResult.Builder rejected(RejectReason reason, String message) {

@@ -74,7 +74,7 @@ public final class UnchangedDetector {
   private final Set<LinkHint> sampledHints = new HashSet<>();
   private final SweepHolds holds;
   private int samples;
-  private boolean marksLeaseOnHold;
+  private boolean dependsOnHold;
 
   private UnchangedDetector(
       RowReader reader, LevelRules rules, ClusterTime time, Source source, Feeder feeder) {
@@ -155,11 +155,11 @@ public final class UnchangedDetector {
       do {
         if (isComparable(items.get(next))) {
           marked.clear();
-          marksLeaseOnHold = false;
+          dependsOnHold = false;
           long before = overlay.modifications() + samples + current.differences();
           ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
           if (before == overlay.modifications() + samples + current.differences()
-              && !marksLeaseOnHold
+              && !dependsOnHold
               && (outcome == null
                   || (outcome.getOutcome() == ItemResult.Outcome.STALE
                       && outcome.getConflictsCount() == 0))) {
@@ -174,7 +174,7 @@ public final class UnchangedDetector {
 
   private void mark(LeaseKey lease) {
     CompactLeaseList.append(marked, lease);
-    marksLeaseOnHold |=
+    dependsOnHold |=
         (rules.doubtsLeasesOnHold() || holds.isAnyMonitored())
             && holds.mayBeOnHold(source.getId(), lease);
   }
@@ -207,6 +207,7 @@ public final class UnchangedDetector {
       long now) {
     boolean causesWarning = false;
     for (LeaseDecision decision : decisions) {
+      dependsOnHold |= decision.isOlderThanUnseen();
       causesWarning |=
           decision.link() == LinkResolver.NO_LINK
               || subnet.orElse(decision.link()) != decision.link();

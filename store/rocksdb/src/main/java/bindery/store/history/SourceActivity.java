@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap;
 import bindery.model.DhcpTime;
+import bindery.store.model.Guests;
 import bindery.store.model.SourceMode;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -59,7 +60,7 @@ public record SourceActivity(long followedFrom, long lastContact, long removedAt
 
   /** Returns the time of the last contact in milliseconds since 1970. A confirmation counts. */
   public static long lastContactMillis(Source source) {
-    return source.getFeedersList().stream()
+    return Guests.excludeFrom(source).stream()
         .mapToLong(Feeder::getLastItemMillis)
         .reduce(source.getLastItemMillis(), Math::max);
   }

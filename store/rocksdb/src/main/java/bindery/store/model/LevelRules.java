@@ -435,4 +435,17 @@ public record LevelRules(long level, EntryLimits limits) {
   public boolean doubtsLeasesOnHold() {
     return level >= 10;
   }
+
+  /** A session can be a guest's, or ask that its resync puts all omitted leases on hold. */
+  public boolean acceptsGuests() {
+    return level >= 10;
+  }
+
+  /**
+   * An older version overrules neither a lease on hold nor what a guest wrote, and the end of an
+   * older grant does not overrule a newer grant.
+   */
+  public boolean protectsUnseenGrants() {
+    return level >= 10;
+  }
 }

@@ -131,13 +131,17 @@ public final class AnswerClocks {
     if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder, nowMillis))) {
       return new Reading(ahead, Long.MAX_VALUE, sampled);
     }
-    // No lease was granted after the source's last item. But setting cluster time back also lowers
+    // No lease was granted after the last item of the source or its guests. But setting cluster
+    // time back also lowers
     // that item's stored time, by an amount that is not recorded. If that may have happened since
     // the last report, only the time of the read limits the grants.
     long lastItem =
         lastRewind.getAsLong() >= DhcpTime.ofUnixMillis(sampled)
             ? Long.MAX_VALUE
-            : ClusterTime.ofLastItem(source).second() + Math.max(0, step);
+            : Math.max(
+                    ClusterTime.ofLastItem(source).second(),
+                    DhcpTime.ofUnixSeconds(source.getLastGuestExchange()))
+                + Math.max(0, step);
     return new Reading(
         ServerClock.slowestSecondsAhead(feeder, unloggedStepMillis),
         Math.min(lastItem, DhcpTime.ofUnixMillis(nowMillis)),

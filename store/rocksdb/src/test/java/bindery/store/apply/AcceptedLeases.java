@@ -38,6 +38,7 @@ final class AcceptedLeases {
 
   private final Map<String, Integer> sweptSinceResync = new HashMap<>();
   private final Set<String> approvedSweeps = new HashSet<>();
+  private final Set<String> takenOver = new HashSet<>();
   private List<Job> jobsBefore = List.of();
   private long largestLead;
   private long now;
@@ -54,6 +55,8 @@ final class AcceptedLeases {
     /** True once the lease may have expired or been replaced, even if time is then set back. */
     boolean mayBeGone;
 
+    boolean isFromGuest;
+
     Grant(Exchange exchange, Lease lease, long now) {
       this.exchange = exchange;
       this.lease = lease;
@@ -64,7 +67,9 @@ final class AcceptedLeases {
   void record(RandomLog.Entry entry, LevelRules rules) {
     Command command = entry.sent();
     now = entry.result().getClusterTimeMillis() / 1_000;
-    if (command.hasRemoveSource()) {
+    if (command.getOpenSession().getTakesOver()) {
+      takenOver.add(command.getOpenSession().getSource());
+    } else if (command.hasRemoveSource()) {
       grants.values().forEach(grant -> grant.reports.remove(command.getRemoveSource().getSource()));
     } else if (command.hasAcceptSweep() && !entry.result().hasRefusal()) {
       approvedSweeps.add(command.getAcceptSweep().getSource());
@@ -90,20 +95,72 @@ final class AcceptedLeases {
         continue;
       }
       position++;
-      if (item.hasBeginSync()) {
+      if (feeder.equals(RandomLog.GUEST)) {
+        checkGuest(item.getExchange(), result.getStaleLeasesList());
+        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList(), rules);
+      } else if (item.hasBeginSync()) {
         openResyncs.put(feeder, position);
       } else if (item.hasEndSync() && !item.getEndSync().getIncomplete()) {
         completedResyncs.merge(feeder.source(), openResyncs.get(feeder), Math::max);
         sweptSinceResync.remove(feeder.source());
         approvedSweeps.remove(feeder.source());
       } else if (item.hasExchange()) {
-        recordExchange(feeder.source(), item.getExchange(), result.getStaleLeasesList(), rules);
+        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList(), rules);
       }
     }
   }
 
+  /**
+   * Checks that a guest has ended, shortened, reassigned or covered no other feeder's live lease.
+   */
+  private void checkGuest(Exchange exchange, List<Integer> stale) {
+    for (int i = 0; i < exchange.getLeasesCount(); i++) {
+      Lease update = exchange.getLeases(i);
+      if (!stale.contains(i)) {
+        grants.values().stream()
+            .filter(
+                grant ->
+                    !grant.isFromGuest
+                        && !grant.mayBeGone
+                        && grant.earliestExpiry > now + largestLead)
+            .forEach(grant -> checkGuestUpdate(exchange, update, grant));
+      }
+    }
+  }
+
+  private void checkGuestUpdate(Exchange exchange, Lease update, Grant grant) {
+    LeaseKey changed = ExchangeGenerator.keyOf(update);
+    LeaseKey live = ExchangeGenerator.keyOf(grant.lease);
+    if (!changed.equals(live)) {
+      Grant renewed = grants.get(changed);
+      boolean isNew =
+          update.getOperation() == Lease.Operation.PUT
+              && (renewed == null || !renewed.exchange.getClient().equals(exchange.getClient()));
+      if (isNew
+          && (changed.prefix().contains(live.prefix())
+              || live.prefix().contains(changed.prefix()))) {
+        assertThat(exchange.getClient())
+            .as("the client of a guest's %s, which overlaps %s", changed, live)
+            .isEqualTo(grant.exchange.getClient());
+      }
+      return;
+    }
+    assertThat(exchange.getClient())
+        .as("the client for which a guest changed %s", live)
+        .isEqualTo(grant.exchange.getClient());
+    assertThat(exchange.getCltt())
+        .as("the guest's CLT of %s", live)
+        .isGreaterThanOrEqualTo(grant.exchange.getCltt());
+    if (update.getOperation() == Lease.Operation.END) {
+      assertThat(update.getEndReason()).isIn(Lease.EndReason.RELEASED, Lease.EndReason.DECLINED);
+      assertThat(update.getEndReasonAssumed()).isFalse();
+    }
+  }
+
   private void recordExchange(
-      String source, Exchange exchange, List<Integer> stale, LevelRules rules) {
+      FeederName feeder, Exchange exchange, List<Integer> stale, LevelRules rules) {
+    String source = feeder.source();
+    boolean isGuest = feeder.equals(RandomLog.GUEST);
     Set<LeaseKey> granted = new HashSet<>();
     for (int i = 0; i < exchange.getLeasesCount(); i++) {
       Lease lease = exchange.getLeases(i);
@@ -122,6 +179,7 @@ final class AcceptedLeases {
           grant.reports.putAll(before.reports);
         }
         grant.reports.put(source, position);
+        grant.isFromGuest = isGuest;
         // Leasequery omits registered addresses.
         grant.mayBeGone =
             lease.getRegistered()
@@ -131,6 +189,8 @@ final class AcceptedLeases {
         grants.put(key, grant);
 
       } else if (before != null
+          && !isGuest
+          && !isOlderThanUnseen(source, lease, before, rules)
           && !(exchange.getCopy() && new Grant(exchange, lease, now).earliestExpiry <= now)) {
         before.reports.put(source, position);
       }
@@ -142,6 +202,16 @@ final class AcceptedLeases {
     if (exchange.getOneLeasePerAddress()) {
       grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted, rules));
     }
+  }
+
+  // Such a version does not show that its server has the stored lease.
+  private boolean isOlderThanUnseen(String source, Lease lease, Grant stored, LevelRules rules) {
+    long reported = stored.reports.getOrDefault(source, 0L);
+    return rules.protectsUnseenGrants()
+        && lease.getGranted() < stored.lease.getGranted()
+        && (stored.isFromGuest
+            || takenOver.contains(source)
+            || completedResyncs.getOrDefault(source, 0L) > reported);
   }
 
   private static boolean mayBeReplaced(LeaseKey key, Set<LeaseKey> granted, LevelRules rules) {

@@ -187,6 +187,12 @@ public final class ApplyFixture implements AutoCloseable {
         .getGroups(0);
   }
 
+  /** Opens a feeder session that begins a new epoch. */
+  public Feed feed(OpenSession.Builder open) {
+    Result result = apply(Command.newBuilder().setOpenSession(open.setEpoch(index() + 1)));
+    return new Feed(open.getSource(), open.getFeeder(), result.getOpen().getSession());
+  }
+
   /** Opens a feeder session with epoch 1. */
   public Feed feed(String source, String feeder) {
     return new Feed(source, feeder, open(source, feeder, 1).getOpen().getSession());

@@ -6,6 +6,7 @@ import bindery.GeneratedCases;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Item;
+import bindery.log.v1.OpenSession;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
@@ -70,6 +71,60 @@ final class LevelComparisonTest {
 
     private boolean appliesAt(int level) {
       return level >= since && (revertedAt == 0 || level < revertedAt);
+    }
+  }
+
+  /**
+   * The intended differences between levels 9 and 10. The random feeds have no resync, no current
+   * end and no second feeder, so each has its own feed.
+   */
+  enum Level10Difference {
+    END_OF_OLDER_GRANT,
+    OLDER_VERSION_OF_LEASE_ON_HOLD,
+    REASSIGNMENT_BY_GUEST,
+    OLDER_VERSION_OF_GUESTS_LEASE,
+    OMISSION_OF_GUESTS_LEASE,
+    OMISSION_AFTER_TAKEOVER,
+    OMISSION_BY_IMPORT_BESIDE_FEEDER
+  }
+
+  @ParameterizedTest
+  @EnumSource(Level10Difference.class)
+  void level10Difference_keepsAGrantThatLevel9Loses(
+      Level10Difference difference, @TempDir Path directory) {
+    for (int level : new int[] {9, 10}) {
+      try (TwoHosts hosts = new TwoHosts(directory.resolve("level-" + level), level)) {
+        play(difference, hosts);
+
+        assertThat(hosts.served().contains(0) && hosts.granted(0) == ApplyFixture.NOW)
+            .as("whether level %d keeps the renewal", level)
+            .isEqualTo(level == 10);
+      }
+    }
+  }
+
+  private static void play(Level10Difference difference, TwoHosts hosts) {
+    long now = ApplyFixture.NOW;
+    OpenSession.Builder second = TwoHosts.session("second").setLongRunning(false);
+    ApplyFixture.Feed guest = hosts.store.feed(second.clone().setFeeder("guest").setGuestOf("a"));
+    boolean isRenewedAtGuest =
+        difference == Level10Difference.OLDER_VERSION_OF_GUESTS_LEASE
+            || difference == Level10Difference.OMISSION_OF_GUESTS_LEASE;
+    (isRenewedAtGuest ? guest : hosts.owner).send(TwoHosts.put(0, now));
+    switch (difference) {
+      case END_OF_OLDER_GRANT ->
+          hosts.owner.send(TwoHosts.at(0, TwoHosts.GRANTED).end(TwoHosts.lease(0)));
+      case OLDER_VERSION_OF_LEASE_ON_HOLD -> {
+        IntStream.range(4, 30).forEach(client -> hosts.owner.send(TwoHosts.put(client, now)));
+        hosts.resync(hosts.owner);
+        hosts.resync(hosts.owner, 0);
+      }
+      case REASSIGNMENT_BY_GUEST -> guest.send(TwoHosts.at(9, now + 1).put(TwoHosts.lease(0)));
+      case OLDER_VERSION_OF_GUESTS_LEASE -> hosts.resync(hosts.owner, 0);
+      case OMISSION_OF_GUESTS_LEASE -> hosts.resync(hosts.owner);
+      case OMISSION_AFTER_TAKEOVER -> hosts.resync(hosts.takeOver());
+      case OMISSION_BY_IMPORT_BESIDE_FEEDER ->
+          hosts.resync(hosts.store.feed(second.setAwaitsRepair(true)));
     }
   }
 

@@ -18,6 +18,7 @@ import bindery.store.apply.LogEntryArbitraries.FeederName;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.job.JobStepRunner;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.LevelRules;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -30,8 +31,8 @@ import java.util.Map;
  * Generates a log with every kind of entry from a seed, and applies it to a store. Like a real
  * node, it reads sessions, jobs and conflicts from that store, so it needs no model of the rules.
  *
- * <p>The seed also decides the level, whether it is raised, how many feeders there are, whether
- * clocks go wrong, and whether entries are split into several writes.
+ * <p>The seed also decides the level, whether it is raised, how many feeders there are, whether one
+ * is a guest, whether clocks go wrong, and whether entries are split into several writes.
  */
 public final class RandomLog {
   public static final int LENGTH = 60;
@@ -40,6 +41,8 @@ public final class RandomLog {
   static final JobLimits JOB_LIMITS = new JobLimits(4, 1_000, 2, 1);
 
   static final int SWEEP_LIMIT_PERMILLE = 100;
+
+  static final FeederName GUEST = new FeederName("kea", "guest");
 
   private static final int DAY = 86_400;
 
@@ -51,6 +54,7 @@ public final class RandomLog {
   private final boolean hasWrongClocks;
   private final boolean reportsClocks;
   private final boolean splitsEntries;
+  private final boolean hasTwoHosts;
   private final List<FeederName> feeders;
   private final Map<FeederName, Integer> clockErrors = new HashMap<>();
   private final List<Entry> entries = new ArrayList<>();
@@ -80,7 +84,11 @@ public final class RandomLog {
     hasWrongClocks = dice.oneIn(3);
     reportsClocks = !dice.oneIn(4);
     splitsEntries = dice.oneIn(5);
-    feeders = FEEDERS.subList(dice.below(2), 2 + dice.below(2));
+    feeders = new ArrayList<>(FEEDERS.subList(dice.below(2), 2 + dice.below(2)));
+    hasTwoHosts = LevelRules.of(highestLevel).acceptsGuests() && dice.oneIn(2);
+    if (hasTwoHosts && LevelRules.of(firstLevel).acceptsGuests()) {
+      feeders.add(dice.below(feeders.size() + 1), GUEST);
+    }
   }
 
   /** Opens a store with the limits that this log needs. */
@@ -173,17 +181,30 @@ public final class RandomLog {
     int first = dice.below(feeders.size());
     for (FeederName name : feeders.subList(first, dice.oneIn(4) ? feeders.size() : first + 1)) {
       Feeder feeder = find(view, name);
-      if (feeder.getSession() <= 0 || dice.oneIn(40)) {
-        return command.setOpenSession(
-            OpenSession.newBuilder()
-                .setSource(name.source())
-                .setFeeder(name.feeder())
-                .setEpoch(Math.max(1, feeder.getEpoch() + dice.pick(-1, 0, 0, 1)))
-                .setLongRunning(dice.oneIn(2)));
+      if (feeder.getSession() <= 0 || dice.oneIn(hasTwoHosts ? 15 : 40)) {
+        return command.setOpenSession(open(name, feeder));
       }
       command.getApplyBuilder().addGroups(group(name, feeder));
     }
     return command;
+  }
+
+  private OpenSession.Builder open(FeederName name, Feeder feeder) {
+    OpenSession.Builder open =
+        OpenSession.newBuilder()
+            .setSource(name.source())
+            .setFeeder(name.feeder())
+            .setEpoch(Math.max(1, feeder.getEpoch() + dice.pick(-1, 0, 0, 1)))
+            .setLongRunning(dice.oneIn(2));
+    if (name.equals(GUEST)) {
+      open.setGuestOf("b");
+    } else if (hasTwoHosts && dice.oneIn(2)) {
+      open.setEpoch(feeder.getEpoch() + 1)
+          .setTakesOver(dice.oneIn(2))
+          .setFormerGuest(dice.pick(List.of("", GUEST.feeder())))
+          .setAwaitsRepair(dice.oneIn(3));
+    }
+    return open;
   }
 
   private static Feeder find(StoreView view, FeederName name) {

@@ -1,21 +1,19 @@
 package bindery.store.apply.job;
 
 import bindery.model.DhcpTime;
-import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.store.apply.lease.LeaseRange;
 import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.SweepHolds;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
-import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,8 +65,7 @@ public final class CoveredPrefixRule {
    * without rows counts against no limit, because replicas may list different unused lengths.
    */
   private boolean endInside(Ipv6Prefix outer, int length) {
-    byte[] from = Keys.lease(Keys.GLOBAL_SPACE, withLength(outer, length));
-    try (RowIterator rows = reader.range(ColumnFamily.LEASE, from, keyAfter(outer, length))) {
+    try (RowIterator rows = LeaseRange.inside(outer, LeaseKey.Kind.PREFIX, length).rows(reader)) {
       while (rows.next()) {
         LeaseKey inner = Keys.parseLease(rows.key());
         if (reads++ >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
@@ -81,17 +78,6 @@ public final class CoveredPrefixRule {
       }
     }
     return true;
-  }
-
-  /** Returns the exclusive upper bound of the lease keys of one length inside a prefix. */
-  private static byte[] keyAfter(Ipv6Prefix outer, int length) {
-    Ipv6Address first = outer.address();
-    Ipv6Address mask = new Ipv6Address(-1, -1).masked(outer.length());
-    Ipv6Address last = new Ipv6Address(first.high() | ~mask.high(), first.low() | ~mask.low());
-    byte[] key =
-        Keys.lease(
-            Keys.GLOBAL_SPACE, LeaseKey.ofPrefix(new Ipv6Prefix(last.masked(length), length)));
-    return Arrays.copyOf(key, key.length + 1);
   }
 
   /** Applies the rule to one lease, and returns about how many rows it wrote. */

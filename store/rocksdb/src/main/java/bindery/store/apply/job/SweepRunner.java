@@ -11,6 +11,7 @@ import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.FeederSessions;
 import bindery.store.apply.source.PendingJobs;
 import bindery.store.apply.source.SyncMarks;
+import bindery.store.model.Guests;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>From level 9 on, a later sweep runs beside the source's hold and spares its leases. They still
  * count against the limit. If the later sweep exceeds it, that sweep becomes the hold for both.
+ *
+ * <p>No sweep counts or removes a live lease that a guest wrote.
  */
 final class SweepRunner {
   private final RowReader reader;
@@ -87,7 +90,10 @@ final class SweepRunner {
               return !isMarked;
             },
             (binding, lease) -> {
-              if (!overlay.holds().isOnHold(sweep.getSourceId(), lease)) {
+              if (isFromGuest(lease, sweep) && checker.mayBeInUse(lease)) {
+                // The mark keeps it out of the removal, and out of a hold.
+                marks.markForSweep(sweep.getSourceId(), sweep.getGeneration(), lease.key());
+              } else if (!overlay.holds().isOnHold(sweep.getSourceId(), lease)) {
                 countLease(lease, sweep);
               } else if (checker.mayBeInUse(lease)) {
                 sweep.setLive(sweep.getLive() + 1).setSpared(sweep.getSpared() + 1);
@@ -100,14 +106,36 @@ final class SweepRunner {
       return scan.saveProgress(jobs, job.toBuilder().setSweep(sweep));
     }
     long missing = sweep.getGoing() + sweep.getSpared();
-    boolean isHeld = sweep.getGoing() > 0 && exceedsLimit(missing, sweep.getLive());
+    boolean needsApproval = sweep.getFollowsTakeover() || exceedsLimit(missing, sweep.getLive());
+    boolean isHeld = sweep.getGoing() > 0 && (needsApproval || sweep.getAwaitsRepair());
     if (isHeld) {
+      if (needsApproval || absorbsHoldThatNeedsApproval(sweep)) {
+        sweep.clearAwaitsRepair();
+      }
       sweep.setGoing(missing).clearSpared().clearIsApproved();
     }
     overlay.holds().find(sweep.getSourceId()).ifPresent(hold -> updateEarlierHold(hold, sweep));
     sweep.setPhase(isHeld ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
     jobs.update(job.toBuilder().setSweep(sweep).clearCursor().clearVisited().build());
     return scan.result(isHeld);
+  }
+
+  private boolean isFromGuest(LeaseRecord lease, SweepOrBuilder sweep) {
+    return lease.isHeldBy(sweep.getSourceId())
+        && sources.stream()
+            .anyMatch(
+                source ->
+                    source.getId() == sweep.getSourceId()
+                        && Guests.contains(source, lease.feeder()));
+  }
+
+  private boolean absorbsHoldThatNeedsApproval(SweepOrBuilder sweep) {
+    return sweep.getSpared() > 0
+        && overlay
+            .holds()
+            .find(sweep.getSourceId())
+            .filter(hold -> !hold.getSweep().getAwaitsRepair())
+            .isPresent();
   }
 
   private boolean exceedsLimit(long missing, long live) {

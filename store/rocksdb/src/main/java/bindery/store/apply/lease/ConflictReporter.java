@@ -65,8 +65,8 @@ final class ConflictReporter {
 
   private boolean isInDoubt(LeaseDecision decision) {
     return switch (decision.verdict()) {
-      case CORRECTION, NEWEST_CORRECTION, SUPERSEDED -> false;
-      case NEWEST, CURRENT_STATE -> mayBeOutOfOrder(decision);
+      case CORRECTION, NEWEST_CORRECTION, SUPERSEDED, REFUSED_GUEST, OLDER_THAN_UNSEEN -> false;
+      case NEWEST, CURRENT_STATE, OWNER_FIRST -> mayBeOutOfOrder(decision);
       case REFUSED_CORRECTION, EARLY_EXPIRY, STALE -> true;
     };
   }

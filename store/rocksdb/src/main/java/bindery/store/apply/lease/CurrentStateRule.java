@@ -43,7 +43,22 @@ public final class CurrentStateRule {
   public static CurrentStateRule forDryRun(Source source, Feeder feeder, ClusterTime time) {
     Feeder.Builder copy = feeder.toBuilder().setSyncOpen(true).setSyncGeneration(Long.MAX_VALUE);
     copy.getDifferencesBuilder().setBegan(Long.MAX_VALUE / 2);
+    if (copy.hasGuest()) {
+      copy.getGuestBuilder().clearIsReplaying();
+    }
     return new CurrentStateRule(source, copy, time);
+  }
+
+  SourceOrBuilder source() {
+    return source;
+  }
+
+  Feeder.Builder feeder() {
+    return feeder;
+  }
+
+  ClusterTime time() {
+    return time;
   }
 
   public void onResyncBegun(long sequence) {
@@ -120,7 +135,7 @@ public final class CurrentStateRule {
     return isEqual ? 0 : Math.max(end, storedEnd);
   }
 
-  private long serverTime() {
+  long serverTime() {
     return time.second() + ServerClock.secondsAhead(feeder);
   }
 

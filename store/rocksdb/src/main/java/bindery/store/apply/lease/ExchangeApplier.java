@@ -1,10 +1,12 @@
 package bindery.store.apply.lease;
 
+import bindery.log.v1.Feeder;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.model.Guests;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LevelRules;
@@ -113,9 +115,18 @@ public final class ExchangeApplier {
 
     ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
     if (exchange.leases().isEmpty()) {
-      return applyWithoutLeases(exchange, hint, resolver, sizeCheck);
+      return current.feeder().hasGuest()
+          ? staleResult()
+          : applyWithoutLeases(exchange, hint, resolver, sizeCheck);
     }
-    LeaseArbiter arbiter = new LeaseArbiter(exchange, rules, resolver, current);
+    LeaseArbiter arbiter =
+        new LeaseArbiter(
+            exchange,
+            rules,
+            resolver,
+            current,
+            new UnseenStateRule(exchange, current, overlay),
+            new GuestRule(exchange, current, overlay, sizeCheck));
     List<LeaseDecision> decisions =
         new ExchangePlanner(overlay, links, arbiter, sizeCheck).plan(hint);
     ConflictReporter conflicts =
@@ -127,9 +138,38 @@ public final class ExchangeApplier {
                 decisions)
             : null;
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
+    if (rules.acceptsGuests()) {
+      for (LeaseDecision decision : decisions) {
+        recordForTakeover(exchange, decision, current);
+      }
+    }
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
     return conflicts == null ? result : conflicts.addConflicts(result, marker);
+  }
+
+  /**
+   * Records which host serves the clients. An update that repeats the stored lease shows nothing.
+   */
+  private static void recordForTakeover(
+      DecodedExchange exchange, LeaseDecision decision, CurrentStateRule current) {
+    if (!decision.applies()) {
+      return;
+    }
+    LeaseCandidate lease = decision.candidate();
+    LeaseRecord stored = lease.existing();
+    Duid client = exchange.client();
+    Feeder.Builder feeder = current.feeder();
+    boolean isGrant = lease.isPut() && (stored == null || exchange.cltt() != stored.cltt());
+    if (feeder.hasCoverage() && (isGrant || decision.verdict() == Verdict.OWNER_FIRST)) {
+      Guests.onOwnerGrant(feeder, exchange.cltt(), current.time());
+    } else if (feeder.hasGuest()
+        && stored != null
+        && client != null
+        && ((isGrant && lease.isHeldBy(client)) || lease.isReleaseBy(client))) {
+      Guests.onServed(
+          current.source(), feeder.getGuestBuilder(), client, stored.feeder(), exchange.copy());
+    }
   }
 
   private ItemResult.@Nullable Builder applyWithoutLeases(
@@ -201,11 +241,13 @@ public final class ExchangeApplier {
           stale.setNewerCltt(
               Math.max(stale.getNewerCltt(), resolver.newerCltt(decision.candidate())));
         }
-        if (decision.verdict() != Verdict.SUPERSEDED) {
+        if (decision.verdict() != Verdict.SUPERSEDED
+            && decision.verdict() != Verdict.REFUSED_GUEST) {
           periods.recordStale(decision, origin.source());
         }
-        if (!(rules.sweepsDespiteExpiredCopy()
-            && resolver.isExpiredOlderCopy(decision.candidate()))) {
+        if (!decision.verdict().isDisregarded()
+            && !(rules.sweepsDespiteExpiredCopy()
+                && resolver.isExpiredOlderCopy(decision.candidate()))) {
           markHolder(decision, exchange.client(), origin);
         }
         continue;
@@ -315,7 +357,9 @@ public final class ExchangeApplier {
     LeaseRecord granted =
         LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
             .withLineAssumed(isLineAssumed(exchange, decision, target));
-    if (!isNew && isRepeated(decision.existing(), granted)) {
+    if (!isNew
+        && decision.verdict() != Verdict.OWNER_FIRST
+        && isRepeated(decision.existing(), granted)) {
       markHolder(decision, exchange.client(), origin);
       return target;
     }

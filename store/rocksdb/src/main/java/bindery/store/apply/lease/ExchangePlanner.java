@@ -97,14 +97,14 @@ final class ExchangePlanner {
     for (int i = 0; i < hasLost.length; i++) {
       hasLost[i] = arbiter.losesToSameLease(candidates.get(i));
       if (hasLost[i]) {
-        arbiter.current().countDifference(candidates.get(i), exchange, rules);
+        arbiter.countDifference(candidates.get(i));
       }
     }
     for (int i = 0; i < hasLost.length; i++) {
       if (!hasLost[i]) {
         candidates.set(i, withOtherLengths(candidates.get(i)));
         if (arbiter.losesToOtherLength(candidates.get(i))) {
-          arbiter.current().countDifference(candidates.get(i), exchange, rules);
+          arbiter.countDifference(candidates.get(i));
         }
       }
     }

@@ -16,10 +16,26 @@ import java.util.Objects;
  * "Which update wins" in {@code docs/api/feeding.md}. It changes nothing.
  */
 record LeaseArbiter(
-    DecodedExchange exchange, LevelRules rules, ConflictResolver order, CurrentStateRule current) {
+    DecodedExchange exchange,
+    LevelRules rules,
+    ConflictResolver order,
+    CurrentStateRule current,
+    UnseenStateRule unseen,
+    GuestRule guest) {
   Verdict verdict(LeaseCandidate lease) {
     if (isSuperseded(lease)) {
       return Verdict.SUPERSEDED;
+    }
+    if (isGuest()) {
+      return !isCorrection(lease) && isNewest(lease) && guest.admits(lease)
+          ? Verdict.NEWEST
+          : Verdict.REFUSED_GUEST;
+    }
+    if (ownerComesFirst(lease)) {
+      return Verdict.OWNER_FIRST;
+    }
+    if (unseen.protects(lease)) {
+      return Verdict.OLDER_THAN_UNSEEN;
     }
     if (isCorrection(lease)) {
       if (!isCorrectable(lease) || !hasExpectedVersion(lease)) {
@@ -40,6 +56,31 @@ record LeaseArbiter(
         : Verdict.CURRENT_STATE;
   }
 
+  private boolean isGuest() {
+    return current.feeder().hasGuest();
+  }
+
+  private boolean ownerComesFirst(LeaseCandidate lease) {
+    return rules.acceptsGuests()
+        && !isCorrection(lease)
+        && unseen.ownerComesFirst(lease, order)
+        && (!isNewest(lease) || unseen.protects(lease));
+  }
+
+  /**
+   * Counts an update that has lost, unless a warning about a hold or a guest already explains it.
+   */
+  void countDifference(LeaseCandidate lease) {
+    if (!isGuest() && !unseen.protects(lease)) {
+      current.countDifference(lease, exchange, rules);
+    }
+  }
+
+  private boolean winsDespiteClt(LeaseCandidate lease) {
+    return ownerComesFirst(lease)
+        || (current.overrules(lease, exchange, rules) && !unseen.endsOlderGrant(lease));
+  }
+
   /**
    * A correction is a compare-and-set: it wins with any CLT, but only over the {@link LeaseVersion}
    * that the feeder knew before it asked its server.
@@ -53,11 +94,11 @@ record LeaseArbiter(
 
   /** A feeder cannot ask another source's server, so it corrects only its own source's state. */
   boolean isCorrectable(LeaseCandidate lease) {
-    return differs(lease) && current.isFromThisSource(lease);
+    return differs(lease) && current.isFromThisSource(lease) && !unseen.endsGuestLease(lease);
   }
 
   boolean reportsConflicts() {
-    return exchange.reportsConflicts() && rules.acceptsCorrections();
+    return exchange.reportsConflicts() && rules.acceptsCorrections() && !isGuest();
   }
 
   /**
@@ -107,11 +148,11 @@ record LeaseArbiter(
     return !order.beatsSameLease(lease, exchange.client())
         && !isEarlyExpiry(lease)
         && !isSuperseded(lease)
-        && !current.overrules(lease.withOtherLengths(List.of()), exchange, rules);
+        && !winsDespiteClt(lease.withOtherLengths(List.of()));
   }
 
   boolean losesToOtherLength(LeaseCandidate lease) {
-    return !order.beatsOtherLengths(lease) && !current.overrules(lease, exchange, rules);
+    return !order.beatsOtherLengths(lease) && !winsDespiteClt(lease);
   }
 
   private boolean differs(LeaseCandidate lease) {

@@ -1,6 +1,7 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.Lease.Operation;
+import bindery.model.Duid;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
@@ -31,10 +32,24 @@ record LeaseCandidate(
     return update.operation() == Operation.PUT;
   }
 
+  boolean isHeldBy(@Nullable Duid client) {
+    return holder != null && holder.client().equals(client);
+  }
+
+  /** Returns true if this client holds the lease, and has certainly released or declined it. */
+  boolean isReleaseBy(@Nullable Duid client) {
+    return update.operation() == Operation.END
+        && update.involvesClient()
+        && !update.isReasonAssumed()
+        && isHeldBy(client);
+  }
+
   /** Returns the stored leases that a put would replace. */
   List<LeaseRecord> rivals() {
     return existing != null
         ? List.of(existing)
-        : otherLengths.stream().map(OtherLength::lease).toList();
+        : otherLengths.isEmpty()
+            ? List.of()
+            : otherLengths.stream().map(OtherLength::lease).toList();
   }
 }

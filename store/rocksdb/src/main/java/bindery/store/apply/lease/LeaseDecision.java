@@ -72,6 +72,13 @@ public final class LeaseDecision {
     return verdict.applies();
   }
 
+  /**
+   * Returns true if the update has lost because of a hold, a takeover or a guest's later update.
+   */
+  public boolean isOlderThanUnseen() {
+    return verdict == Verdict.OLDER_THAN_UNSEEN;
+  }
+
   public int link() {
     return link;
   }

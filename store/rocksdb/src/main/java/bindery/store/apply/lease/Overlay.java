@@ -1,5 +1,6 @@
 package bindery.store.apply.lease;
 
+import bindery.log.v1.Settings;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
@@ -18,6 +19,7 @@ import bindery.store.rocks.ChangeCollector;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
+import bindery.store.rocks.StoreSettings;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
@@ -40,6 +42,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -70,7 +73,7 @@ public final class Overlay {
   // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
   // owned by the binding that contains it.
   private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
-  private final Map<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
+  private final NavigableMap<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
   private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
   private final SortedSet<Integer> prefixLengths;
   private final ChangeCollector changes;
@@ -81,6 +84,7 @@ public final class Overlay {
   private final LevelRules rules;
   private final SweepHolds holds;
   private final List<LeaseKey> grantsDuringHold = new ArrayList<>();
+  private @Nullable Settings settings; // read on first use
   private long bytes;
   private long modifications;
   private @Nullable SourceClocks clocks;
@@ -328,6 +332,30 @@ public final class Overlay {
     }
     LeaseOwnerRow read = readLease(key);
     return read.equals(FREE) ? null : read;
+  }
+
+  /**
+   * Returns the stored and pending leases and tombstones in a range. It stops reading at the limit.
+   */
+  SortedSet<LeaseKey> leasesIn(LeaseRange range, int limit) {
+    SortedSet<LeaseKey> found = new TreeSet<>();
+    leasesToWrite.subMap(range.first(), true, range.last(), true).keySet().stream()
+        .filter(lease -> lease.prefix().length() == range.first().prefix().length())
+        .limit(limit)
+        .forEach(found::add);
+    try (RowIterator rows = range.rows(reader)) {
+      while (found.size() < limit && rows.next()) {
+        found.add(Keys.parseLease(rows.key()));
+      }
+    }
+    return found;
+  }
+
+  long retainEndedSeconds() {
+    if (settings == null) {
+      settings = StoreSettings.read(reader);
+    }
+    return StoreSettings.retainEndedSeconds(settings);
   }
 
   /** Returns the lengths of all stored and pending prefixes, and possibly others. */

@@ -23,6 +23,12 @@ enum Verdict {
   /** The put is an old copy of a lease that a correction ended in favour of a newer one. */
   SUPERSEDED,
 
+  /** The owner's grant replaces what a guest wrote before the cluster knew that grant. */
+  OWNER_FIRST,
+  /** A guest may not make this change; see {@link GuestRule}. */
+  REFUSED_GUEST,
+  /** The update is older than a stored state that its server may never have seen. */
+  OLDER_THAN_UNSEEN,
   STALE;
 
   boolean applies() {
@@ -31,7 +37,14 @@ enum Verdict {
 
   /** Returns true if the update wins, but not by its CLT. */
   boolean overrules() {
-    return this == CURRENT_STATE || this == CORRECTION;
+    return this == CURRENT_STATE || this == CORRECTION || this == OWNER_FIRST;
+  }
+
+  /**
+   * Returns true if the update has lost, and is no evidence that its source has the stored lease.
+   */
+  boolean isDisregarded() {
+    return this == REFUSED_GUEST || this == OLDER_THAN_UNSEEN;
   }
 
   boolean isCorrection() {

@@ -94,6 +94,8 @@ public final class FeederSessions {
                   + feeder.getEpoch(),
               feeder.getEpoch()));
     }
+    boolean isGuest = rules.acceptsGuests() && !request.getGuestOf().isEmpty();
+    checkRole(request, isGuest, source, feeder);
     if (source == null) {
       if (isAtSourceLimit()) {
         throw new RefusedException(
@@ -122,14 +124,23 @@ public final class FeederSessions {
     if (isNewEpoch) {
       feeder.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
     }
+    if (isGuest && !feeder.hasGuest()) {
+      feeder.getGuestBuilder().setOwner(request.getGuestOf()).setSince(time.unixSeconds());
+    } else if (!isGuest && isNewEpoch && rules.acceptsGuests()) {
+      feeder.setAwaitsRepair(request.getAwaitsRepair());
+      if (request.getTakesOver()) {
+        takeOver(source, feeder, request.getFormerGuest());
+      }
+    }
+    boolean isLive = request.getLongRunning() && !isGuest;
     if (rules.tracksCoverage()) {
-      coverage.onOpen(source, feeder, request.getLongRunning(), isNewEpoch);
+      coverage.onOpen(source, feeder, isLive, isNewEpoch);
     }
     feeder.setSession(index);
-    if (request.getLongRunning() && rules.recordsLiveSince() && feeder.getLiveSince() == 0) {
+    if (isLive && rules.recordsLiveSince() && feeder.getLiveSince() == 0) {
       feeder.setLiveSince(time.unixSeconds());
     }
-    if (request.getLongRunning() && rules.storesLongRunning()) {
+    if (isLive && rules.storesLongRunning()) {
       source.setLongRunning(true);
     }
     OpenResult.Builder result =
@@ -142,6 +153,48 @@ public final class FeederSessions {
         .ifPresent(result::setIncarnation);
     writeTo(batch);
     return result.build();
+  }
+
+  private static void checkRole(
+      OpenSession request,
+      boolean isGuest,
+      Source.@Nullable Builder source,
+      Feeder.@Nullable Builder feeder)
+      throws RefusedException {
+    if (isGuest && source == null) {
+      throw new RefusedException(
+          Refusal.Code.NOT_FOUND,
+          "no source named "
+              + request.getSource()
+              + "; a guest cannot create it, so start its owner first");
+    }
+    if (feeder != null && feeder.hasGuest() != isGuest) {
+      throw new RefusedException(
+          Refusal.Code.CONFLICT,
+          "feeder %s of source %s is %s; use another name, or run bindery source remove-feeder"
+              .formatted(
+                  request.getFeeder(), request.getSource(), isGuest ? "not a guest" : "a guest"));
+    }
+  }
+
+  /**
+   * Gives a feeder's name to another host. The former owner has confirmed history while the clients
+   * were already at that host, so the time since its last grant becomes unknown.
+   */
+  private void takeOver(Source.Builder source, Feeder.Builder feeder, String formerGuest) {
+    long unknownFrom = time.unixSeconds();
+    Feeder.Builder guest = findFeeder(source, formerGuest);
+    if (guest != null && guest.hasGuest()) {
+      unknownFrom = guest.getGuest().getSince();
+      remove(source, guest.build());
+    }
+    // Earlier levels did not record the last grant.
+    if (feeder.getLastGrant() != 0) {
+      unknownFrom = feeder.getLastGrant();
+    }
+    gaps.addMissed(source.build(), Math.min(unknownFrom, time.unixSeconds()));
+    // The other guests must not count the clients that they served before this takeover.
+    feeder.setGrants(feeder.getGrants() + 1).setTakeoverGeneration(source.getSyncGeneration() + 1);
   }
 
   // Sources that are being removed count until their job finishes.

@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.Guests;
 import bindery.store.model.SourceMode;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.LeaseRecord;
@@ -33,7 +34,7 @@ public final class SourceLiveness {
   public static ClusterTime lastContact(Source source) {
     long millis = source.getLastItemMillis();
     if (!source.getFollows()) {
-      for (Feeder feeder : source.getFeedersList()) {
+      for (Feeder feeder : Guests.excludeFrom(source)) {
         // Prefer the time of the last clock report. The feeder's last-item time also advances when
         // it only opens a session.
         long sampled = feeder.getClock().getSampledMillis();

@@ -1,5 +1,6 @@
 package bindery.store.apply.source;
 
+import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Sweep;
 import bindery.model.LeaseKey;
@@ -38,6 +39,24 @@ public final class SweepHolds {
   /** Returns the source's sweep that is on hold. */
   public Optional<Job> find(int source) {
     return jobs.find(job -> isHold(job) && job.getSweep().getSourceId() == source);
+  }
+
+  public static boolean isCountingAfterTakeover(Job job) {
+    return job.getSweep().getFollowsTakeover() && job.getSweep().getPhase() == Sweep.Phase.COUNTING;
+  }
+
+  /**
+   * Returns true if the lease was written before a takeover whose hold does not exist yet, because
+   * this feeder's resync or the sweep's count is still running.
+   */
+  public boolean precedesTakeover(int source, FeederOrBuilder feeder, LeaseRecord lease) {
+    long generation =
+        jobs.find(job -> isCountingAfterTakeover(job) && job.getSweep().getSourceId() == source)
+            .map(job -> job.getSweep().getGeneration())
+            .orElse(feeder.getTakeoverGeneration());
+    return generation != 0
+        && lease.holders().stream()
+            .anyMatch(holder -> holder.source() == source && holder.generation() < generation);
   }
 
   private static boolean isHeldOrApproved(Job job) {

@@ -54,13 +54,19 @@ public final class SyncMarks {
 
   /** Marks a lease, and returns true if it had no mark of this generation. */
   public boolean mark(ItemOrigin origin, LeaseKey lease) {
-    if (!marking.contains(origin.source())) {
-      return false;
-    }
-    MarkPage.Id id = MarkPage.Id.of(origin.source(), lease);
+    return marking.contains(origin.source()) && mark(origin.source(), origin.generation(), lease);
+  }
+
+  /** Marks a lease as if the resync of a pending sweep had reported it. */
+  public void markForSweep(int source, long generation, LeaseKey lease) {
+    var unused = mark(source, generation, lease);
+  }
+
+  private boolean mark(int source, long generation, LeaseKey lease) {
+    MarkPage.Id id = MarkPage.Id.of(source, lease);
     MarkPage page = page(id);
-    boolean isFirst = page.generation(lease) < origin.generation();
-    page.mark(lease, origin.generation());
+    boolean isFirst = page.generation(lease) < generation;
+    page.mark(lease, generation);
     changed.add(id);
     return isFirst;
   }

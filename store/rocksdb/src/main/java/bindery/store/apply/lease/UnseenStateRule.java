@@ -1,0 +1,120 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease.Operation;
+import bindery.model.DhcpTime;
+import bindery.store.model.FeederState;
+import bindery.store.model.Guests;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.LeaseRecord;
+import bindery.store.row.Tombstone;
+import java.util.Objects;
+
+/**
+ * Decides when a server's older version must not replace the stored state, from level 10 on. A
+ * lease is a promise to a client, and a server that may never have seen a grant cannot take it
+ * back.
+ *
+ * <p>That holds for a lease on hold, for one from before a takeover, and for what a guest wrote. It
+ * does not hold for a grant in the future, whose time proves nothing. Times are seconds since 2000.
+ */
+record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overlay overlay) {
+  // An exchange this close to its server's clock has just happened.
+  private static final long FRESH_SECONDS = 60;
+  private static final long CLOCK_ERROR_SECONDS = 2;
+
+  /** Returns true if the update is older than a stored state that its server may not know. */
+  boolean protects(LeaseCandidate lease) {
+    if (!overlay.rules().protectsUnseenGrants() || lease.update().operation() == Operation.SEEN) {
+      return false;
+    }
+    Tombstone end = lease.tombstone();
+    if (end != null && lease.isPut() && isFromGuest(end) && !isInFuture(end.cltt())) {
+      boolean isSameGrant =
+          exchange.cltt() == end.cltt() && Objects.equals(end.client(), exchange.client());
+      if (exchange.cltt() < end.cltt() || isSameGrant) {
+        return true;
+      }
+    }
+    for (LeaseRecord stored : lease.rivals()) {
+      if (isOlder(lease, stored) && mayBeUnseen(stored)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns true for the end of an earlier grant, as when a server has returned to a snapshot. */
+  boolean endsOlderGrant(LeaseCandidate lease) {
+    return overlay.rules().protectsUnseenGrants()
+        && lease.update().operation() == Operation.END
+        && lease.existing() != null
+        && isOlder(lease, lease.existing());
+  }
+
+  /** Returns true if the update would end a guest's lease, which this server need not have. */
+  boolean endsGuestLease(LeaseCandidate lease) {
+    return !lease.isPut() && lease.existing() != null && isFromGuest(lease.existing());
+  }
+
+  private boolean isOlder(LeaseCandidate lease, LeaseRecord stored) {
+    return (lease.isPut() ? lease.update().granted() : exchange.cltt()) < stored.granted()
+        && !isInFuture(stored.granted())
+        && overlay.clocks().mayBeInUse(stored, current.time().second(), overlay.rules())
+        // Kea reports a release with the CLT of the last grant that it knows.
+        && !(lease.isReleaseBy(exchange.client()) && lease.update().endedAt() > stored.granted());
+  }
+
+  // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
+  private boolean isInFuture(long stored) {
+    long serverTime = current.serverTime();
+    boolean isFresh = Math.abs(exchange.cltt() - serverTime) <= FRESH_SECONDS;
+    long now = isFresh ? serverTime : Math.max(serverTime, current.time().second());
+    return stored > now + CLOCK_ERROR_SECONDS;
+  }
+
+  private boolean mayBeUnseen(LeaseRecord stored) {
+    int source = current.source().getId();
+    return isFromGuest(stored)
+        || overlay.holds().isOnHold(source, stored)
+        || overlay.holds().precedesTakeover(source, current.feeder(), stored);
+  }
+
+  /**
+   * Returns true if a live feeder's grant replaces what a guest wrote, although it is not newer.
+   * Either the guest has only repeated this grant, or the grant was still on its way, and the guest
+   * would otherwise have been refused.
+   */
+  boolean ownerComesFirst(LeaseCandidate lease, ConflictResolver order) {
+    if (!lease.isPut()
+        || !current.feeder().hasCoverage()
+        || DhcpTime.end(lease.update().granted(), lease.update().valid()) <= order.slowerNow()) {
+      return false;
+    }
+    FeederState state = order.origin().state();
+    boolean isUnconfirmed = exchange.cltt() - state.clockAhead() >= state.coveredUntil();
+    if (lease.existing() != null) {
+      return isFromGuest(lease.existing())
+          && (lease.isHeldBy(exchange.client())
+              ? exchange.cltt() == lease.existing().cltt()
+              : isUnconfirmed);
+    }
+    Tombstone end = lease.tombstone();
+    boolean undoesEnd =
+        end != null
+            && isFromGuest(end)
+            && (exchange.cltt() == end.cltt() || !Objects.equals(end.client(), exchange.client()));
+    return isUnconfirmed
+        && (order.beatsSameLease(lease, exchange.client())
+            ? !order.beatsOtherLengths(lease)
+            : undoesEnd)
+        && (order.beatsOtherLengths(lease) || lease.rivals().stream().allMatch(this::isFromGuest));
+  }
+
+  private boolean isFromGuest(LeaseRecord lease) {
+    return Guests.contains(current.source(), lease.feeder());
+  }
+
+  private boolean isFromGuest(Tombstone end) {
+    return end.omittedBy() == null && Guests.contains(current.source(), end.feeder());
+  }
+}

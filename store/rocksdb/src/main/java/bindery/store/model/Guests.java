@@ -1,0 +1,104 @@
+package bindery.store.model;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederOrBuilder;
+import bindery.log.v1.Guest;
+import bindery.log.v1.Source;
+import bindery.log.v1.SourceOrBuilder;
+import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * Reads and updates the guests in a source's row. A <i>guest</i> is a feeder that has found its
+ * name in use by another, the <i>owner</i>.
+ *
+ * <p>Each guest lists the owner's clients that it has served since the owner's last grant, so that
+ * its feeder can decide when to take over. Part of the replicated rules.
+ */
+public final class Guests {
+  // Above the number that a takeover needs, and small, because each entry rewrites the row.
+  private static final int CLIENTS_MAX = 32;
+
+  private Guests() {}
+
+  /** Returns true if the feeder with this id is a guest of the source. */
+  public static boolean contains(SourceOrBuilder source, int feederId) {
+    for (int i = 0; i < source.getFeedersCount(); i++) {
+      FeederOrBuilder feeder = source.getFeedersOrBuilder(i);
+      if (feeder.getId() == feederId) {
+        return feeder.hasGuest();
+      }
+    }
+    return false;
+  }
+
+  /** Returns the feeders that are not guests. Only they show that the source is being fed. */
+  public static List<Feeder> excludeFrom(Source source) {
+    return source.getFeedersList().stream().filter(feeder -> !feeder.hasGuest()).toList();
+  }
+
+  /** Returns how many of the owner's clients a guest has served since the owner's last grant. */
+  public static int movedClients(Source source, Feeder feeder) {
+    Guest guest = feeder.getGuest();
+    return guest.getOwnerGrants() == grantsOf(source, guest.getOwner())
+        ? guest.getMovedClientsCount()
+        : 0;
+  }
+
+  /**
+   * Notes that a guest has renewed or released a client's stored lease.
+   *
+   * @param writer the id of the feeder that wrote the lease
+   * @param isCopy true if the update was read from a listing, which may itself have been copied
+   */
+  public static void onServed(
+      SourceOrBuilder source, Guest.Builder guest, Duid client, int writer, boolean isCopy) {
+    CRC32 checksum = new CRC32();
+    checksum.update(client.octets().toArray());
+    int hash = (int) checksum.getValue();
+    // The first renewal makes the lease the guest's. Later ones must still count, because the owner
+    // may grant again after the last client has moved.
+    if (!guest.getKnownClientsList().contains(hash)) {
+      if (contains(source, writer)) {
+        return;
+      }
+      List<Integer> known = withNewest(guest.getKnownClientsList(), hash);
+      guest.clearKnownClients().addAllKnownClients(known);
+    }
+    if (!isCopy && !guest.getIsReplaying()) {
+      long grants = grantsOf(source, guest.getOwner());
+      List<Integer> moved =
+          withNewest(
+              grants == guest.getOwnerGrants() ? guest.getMovedClientsList() : List.of(), hash);
+      guest.setOwnerGrants(grants).clearMovedClients().addAllMovedClients(moved);
+    }
+  }
+
+  private static List<Integer> withNewest(List<Integer> clients, int newest) {
+    return Stream.concat(Stream.of(newest), clients.stream())
+        .distinct()
+        .limit(CLIENTS_MAX)
+        .toList();
+  }
+
+  /**
+   * Notes a live feeder's grant or renewal. The CLT is by its server's clock, in seconds since
+   * 2000.
+   */
+  public static void onOwnerGrant(Feeder.Builder owner, long cltt, ClusterTime time) {
+    long granted = DhcpTime.toUnixSeconds(cltt) - ServerClock.secondsAhead(owner);
+    owner
+        .setGrants(owner.getGrants() + 1)
+        .setLastGrant(Math.min(time.unixSeconds(), Math.max(owner.getLastGrant(), granted)));
+  }
+
+  private static long grantsOf(SourceOrBuilder source, String feeder) {
+    return source.getFeedersOrBuilderList().stream()
+        .filter(each -> each.getName().equals(feeder))
+        .mapToLong(FeederOrBuilder::getGrants)
+        .sum();
+  }
+}
