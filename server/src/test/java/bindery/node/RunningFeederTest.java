@@ -26,6 +26,9 @@ import bindery.model.HostPort;
 import bindery.tls.CapturedLog;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
+import bindery.v1.FeederStatus;
+import bindery.v1.Open;
+import bindery.v1.SourceStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -208,61 +211,81 @@ final class RunningFeederTest {
 
   @Test
   @Tag("slow")
-  void secondFeeder_writesNothingUntilTheFirstHasStopped() throws Exception {
+  void secondFeeder_isAGuestUntilTheFirstHasStopped_andThenHoldsWhatItLacks() throws Exception {
     Feeder first = new Feeder("live", leaseFile("first", 3), 1).awaitOutput("resynced", 1);
     long session = check().getSession();
-    Feeder second = new Feeder("live", leaseFile("second", 2), 2);
+    Path leases = leaseFile("second", 2);
 
-    await().atMost(TIMEOUT).until(second.tailer.guard()::isWaiting);
+    Feeder second = new Feeder("live", leases, 2).awaitOutput("resynced", 1);
+    grant(leases, 4, Instant.now());
+
+    awaitLeasesOnLink(4);
     assertThat(check().getSession()).isEqualTo(session);
     assertThat(succeed("link list")).doesNotContain(source + "/2");
+    String guest = guests().get(0);
+    eventually(
+        () ->
+            assertThat(succeed("source list"))
+                .contains("guest " + guest + " is connected from 127."));
+    eventually(
+        () -> assertThat(succeed("health")).containsIgnoringWhitespaces("is the guest " + guest));
 
     first.stop();
-    second.awaitOutput("resynced", 1);
-    awaitLeasesOnLink(2);
+    second.awaitOutput("resynced", 2).awaitOutput("link new", 1);
+
+    eventually(() -> assertThat(status().getWarningsList()).contains("sweep-held"));
+    assertThat(guests()).isEmpty();
     assertThat(succeed("link list")).contains(source + "/2");
+    awaitLeasesOnLink(4);
+    succeed("source accept-sweep --yes " + source);
+    awaitLeasesOnLink(3);
   }
 
   @Test
   @Tag("slow")
-  void takeover_makesHistoryUnknownFromTheFirstUnfedGrant_andKeepsTheSourceAlive()
+  void restartedGuest_keepsItsName_andItsTakeoverMakesHistoryUnknownFromTheLastGrant()
       throws Exception {
-    Feeder first = new Feeder("live", leaseFile("first", 3), 1).awaitOutput("resynced", 1);
+    Path original = leaseFile("first", 3);
+    Feeder first = new Feeder("live", original, 1).awaitOutput("resynced", 1);
     Path leases = leaseFile("second", 3);
-    Feeder second = new Feeder("live", leases, 1);
-    await().atMost(TIMEOUT).until(second.tailer.guard()::isWaiting);
-    Instant whileWaiting = Instant.now();
-    awaitConfirmed(whileWaiting.plusSeconds(1));
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    Instant besideGuest = Instant.now();
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    assertThat(guests()).hasSize(1);
     Instant granted = Instant.now();
-    grant(leases, 4, granted);
+    grant(original, 4, granted);
     awaitConfirmed(granted.plusSeconds(1));
     assertThat(history(granted).exit()).isZero();
 
     first.stop();
-    second.awaitOutput("resynced", 1);
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1);
 
     assertThat(history(granted).exit()).isEqualTo(6);
-    assertThat(history(whileWaiting).exit()).isZero();
-    // The gap was reported in a heartbeat, so the source now needs further ones.
-    long resynced = lastItemMillis();
-    eventually(() -> assertThat(lastItemMillis()).isGreaterThan(resynced + 1_000));
-
-    assertThat(succeed("health")).doesNotContain(source + " may be missing");
+    assertThat(history(besideGuest).exit()).isZero();
+    eventually(() -> assertThat(status().getWarningsList()).contains("sweep-held"));
+    assertThat(guests()).isEmpty();
+    awaitLeasesOnLink(4);
   }
 
-  private long lastItemMillis() throws Exception {
+  private List<String> guests() throws Exception {
+    return status().getFeedersList().stream()
+        .filter(feeder -> feeder.getGuestOf().equals("live"))
+        .map(FeederStatus::getName)
+        .toList();
+  }
+
+  private SourceStatus status() throws Exception {
     return new AdminClient(servers, TIMEOUT)
         .status().getSourcesList().stream()
             .filter(each -> each.getName().equals(source))
             .findAny()
-            .orElseThrow()
-            .getLastItemMillis();
+            .orElseThrow();
   }
 
   @Test
   void displacedFeeder_waitsAlthoughItHasNothingToSend() throws Exception {
     FeederChecker checker = FeederChecker.of(servers, TIMEOUT);
-    FeederNameGuard guard = new FeederNameGuard(checker, source, "live", System::nanoTime);
+    FeederNameGuard guard = new FeederNameGuard(checker, source, "live", 1, System::nanoTime);
     FeederLifecycle lifecycle = new FeederLifecycle(servers, FeedOptions.DEFAULT, guard);
     SourceWatcher watcher =
         new SourceWatcher(checker, lifecycle, InstantSource.system(), time -> true, ids -> {});
@@ -274,7 +297,12 @@ final class RunningFeederTest {
               () -> lifecycle.run(new IdleFeeder(), OptionalLong.empty(), () -> 1));
       await().atMost(TIMEOUT).until(guard::holdsName);
       FeederId serving =
-          new FeederId(source, "live", 2, 22, OptionalLong.of(check().getInstance()));
+          new FeederId(
+              source,
+              "live",
+              2,
+              22,
+              Open.newBuilder().setReplacesInstance(check().getInstance()).build());
 
       try (FeedStream taken =
           FeedStream.open(servers, serving, FeedOptions.DEFAULT.asService(), acked -> {})) {

@@ -42,14 +42,13 @@ public final class FeedCall implements ClientResponseObserver<FeedRequest, FeedR
     server.channel().resetConnectBackoff();
     FeedGrpc.newStub(server.channel()).stream(this);
     Open.Builder open =
-        Open.newBuilder()
+        feeder.role().toBuilder()
             .setSource(feeder.source())
             .setFeeder(feeder.feeder())
             .setEpoch(feeder.epoch())
             .setMode(mode)
             .setInstance(feeder.instance())
             .setReconnect(isReconnect && feeder.instance() != 0);
-    feeder.replacesInstance().ifPresent(open::setReplacesInstance);
     requests().onNext(FeedRequest.newBuilder().setOpen(open).build());
   }
 

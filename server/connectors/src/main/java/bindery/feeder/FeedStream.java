@@ -425,6 +425,13 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
+  /** Fails the stream of a guest that now has the name, and needs a new session for it. */
+  synchronized void endForTakeover() {
+    if (failure == null) {
+      fail(new ApiException(Kind.FENCED, "this guest takes over the feeder's name"));
+    }
+  }
+
   private synchronized void ping() {
     if (!closed && call != null && call.isReady() && opened().hasPrevious()) {
       call.send(FeedRequest.newBuilder().setPing(Ping.getDefaultInstance()).build());
@@ -504,6 +511,13 @@ public final class FeedStream implements AutoCloseable {
   }
 
   @GuardedBy("this") private void onSessionOpened(FeedCall from, Opened response) {
+    if (feeder.isGuest() && !response.getGuest()) {
+      fail(
+          new ApiException(
+              Kind.REFUSED,
+              from.server().address() + ": the node does not support guests; upgrade it"));
+      return;
+    }
     if (outbox == null) {
       outbox = new FeedOutbox(response);
       deliveredThrough = response.getLastSequence();

@@ -1,6 +1,6 @@
 package bindery.feeder;
 
-import java.util.OptionalLong;
+import bindery.v1.Open;
 
 /**
  * Identifies a feeder session by source, feeder name and epoch.
@@ -12,16 +12,29 @@ import java.util.OptionalLong;
  *     resume can use {@link System#currentTimeMillis}
  * @param instance identifies this run of a feeder that waits for its name; 0 to displace any other
  *     session
- * @param replacesInstance the instance whose session this feeder displaces even if it is active
+ * @param role the fields of the request that make the session a guest's, a takeover or an import
  */
-public record FeederId(
-    String source, String feeder, long epoch, long instance, OptionalLong replacesInstance) {
+public record FeederId(String source, String feeder, long epoch, long instance, Open role) {
   public FeederId(String source, String feeder, long epoch) {
     this(source, feeder, epoch, 0);
   }
 
   public FeederId(String source, String feeder, long epoch, long instance) {
-    this(source, feeder, epoch, instance, OptionalLong.empty());
+    this(source, feeder, epoch, instance, Open.getDefaultInstance());
+  }
+
+  /** Returns the identity of an import that removes no lease while a feeder follows the source. */
+  public FeederId asImport() {
+    return new FeederId(
+        source, feeder, epoch, instance, role.toBuilder().setDefersToRunningFeeder(true).build());
+  }
+
+  FeederId withEpoch(long next) {
+    return new FeederId(source, feeder, next, instance, role);
+  }
+
+  public boolean isGuest() {
+    return !role.getGuestOf().isEmpty();
   }
 
   @Override

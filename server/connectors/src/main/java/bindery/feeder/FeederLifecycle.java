@@ -3,23 +3,31 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
+import bindery.base.BackgroundRunner;
+import bindery.model.LineLimit;
 import bindery.v1.CheckFeederResponse;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs the sessions of a long-running feeder, one after another. It chooses their epochs, waits
- * through any cluster outage and while another program uses the feeder's name, and starts over
- * after a takeover or a restore of the cluster. A {@link Feeder} supplies the updates.
+ * through any cluster outage, feeds as a guest or waits while another program uses the feeder's
+ * name, and starts over after a takeover or a restore of the cluster. A {@link Feeder} supplies the
+ * updates.
  *
  * <p>One thread calls {@link #run}, and all methods of the feeder run on that thread.
  */
 public final class FeederLifecycle {
+  private static final Logger LOG = LoggerFactory.getLogger(FeederLifecycle.class);
+
   /** Effectively forever, but still representable in nanoseconds. */
   private static final Duration NO_DEADLINE = Duration.ofDays(36_500);
 
@@ -90,6 +98,7 @@ public final class FeederLifecycle {
   private final ServerList servers;
   private final FeedOptions options;
   private final FeederNameGuard guard;
+  private final LineLimit guestLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private volatile @Nullable FeedStream stream;
 
   // Accessed only by the running thread.
@@ -125,18 +134,26 @@ public final class FeederLifecycle {
     epoch = savedEpoch.orElse(0);
     boolean isResuming = savedEpoch.isPresent();
     while (!feeder.isStopping()) {
-      Optional<FeederNameGuard.Takeover> takeover = guard.consumeTakeover();
-      if (takeover.isPresent()) {
-        feeder.onTakeover(takeover.get());
-        epoch = Math.max(epoch, guard.storedEpoch());
+      FeederNameGuard.Claim claim = guard.claim().orElse(null);
+      if (claim == null) {
+        awaitClaim(feeder);
+        continue;
+      }
+      claim.takeover().ifPresent(feeder::onTakeover);
+      if (claim.takeover().isPresent() || claim.id().isGuest()) {
+        epoch = Math.max(epoch, claim.id().epoch());
         isResuming = false;
       }
       if (!isResuming) {
         epoch = feeder.reserveEpoch(Math.max(clock.getAsLong(), epoch + 1));
       }
+      if (claim.id().isGuest()) {
+        runGuestSession(feeder, claim.id().withEpoch(epoch));
+        continue;
+      }
       long startNanos = System.nanoTime();
       try {
-        runSession(feeder, isResuming);
+        runSession(feeder, claim.id().withEpoch(epoch), isResuming);
         isResuming = false;
       } catch (ApiException e) {
         if (!wasOpen && SessionErrors.isNameInUse(e)) {
@@ -151,10 +168,10 @@ public final class FeederLifecycle {
     }
   }
 
-  private void runSession(Feeder feeder, boolean isResuming)
+  private void runSession(Feeder feeder, FeederId id, boolean isResuming)
       throws ApiException, InterruptedException, IOException {
     wasOpen = false;
-    try (FeedStream opened = open(feeder, feeder.beforeSession(isResuming))) {
+    try (FeedStream opened = open(feeder, id, feeder.beforeSession(isResuming))) {
       wasOpen = true;
       guard.onOpened();
       stream = opened;
@@ -164,11 +181,50 @@ public final class FeederLifecycle {
     }
   }
 
-  private FeedStream open(Feeder feeder, AckListener listener)
+  private void runGuestSession(Feeder feeder, FeederId id)
+      throws InterruptedException, IOException {
+    AtomicReference<FeedStream> session = new AtomicReference<>();
+    try (BackgroundRunner checks = new BackgroundRunner("guest-checks")) {
+      // The checks also run during the open, so that an outage does not count as the owner's
+      // absence.
+      checks.repeat(
+          "check-owner",
+          FeederNameGuard.POLL_INTERVAL,
+          FeederNameGuard.POLL_INTERVAL,
+          () -> {
+            guard.poll();
+            FeedStream current = session.get();
+            if (current != null && guard.holdsName()) {
+              current.endForTakeover();
+            }
+          });
+      try (FeedStream opened = open(feeder, id, feeder.beforeSession(false))) {
+        session.set(opened);
+        feeder.feed(opened, false);
+      }
+    } catch (ApiException e) {
+      // No failure stops a guest, because it may be the spare. Its next session resyncs.
+      if (!guard.holdsName() && guestLogLimit.admits()) {
+        LOG.warn("event=feed_tried_again cannot feed as a guest, retrying: {}", e.getMessage());
+      }
+      awaitClaim(feeder);
+    }
+  }
+
+  private void awaitClaim(Feeder feeder) throws InterruptedException {
+    feeder.beginWaiting();
+    try {
+      guard.awaitClaim();
+    } finally {
+      feeder.endWaiting();
+    }
+  }
+
+  private FeedStream open(Feeder feeder, FeederId id, AckListener listener)
       throws ApiException, InterruptedException {
     feeder.beginWaiting();
     try {
-      return FeedStream.open(servers, guard.feederId(epoch), options, listener);
+      return FeedStream.open(servers, id, options, listener);
     } finally {
       feeder.endWaiting();
     }

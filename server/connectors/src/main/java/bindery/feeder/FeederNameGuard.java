@@ -3,125 +3,179 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.FeederChecker;
+import bindery.feeder.NameState.Event;
 import bindery.model.LineLimit;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
+import bindery.v1.GuestIdentity;
+import bindery.v1.Open;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a long-running feeder wait while another program uses its name, as when a copy of its host
- * has booted. {@link TakeoverPolicy} decides for how long.
+ * Decides whether a long-running feeder has its name, feeds as a guest or waits, as when a copy of
+ * its host has booted. It runs the state machine of {@link NameState}.
  *
  * <p>The node refuses the session itself. The link import can precede the session, so it asks
  * {@link #mayWrite}. Thread-safe; no lock is held during a call to the cluster.
  */
 public final class FeederNameGuard {
+  static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
   private static final Logger LOG = LoggerFactory.getLogger(FeederNameGuard.class);
   private static final SecureRandom RANDOM = new SecureRandom();
-  private static final long POLL_MILLIS = 500;
 
-  private final LineLimit failureLogLimit =
-      new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit failureLogLimit;
   private final FeederChecker cluster;
   private final String source;
   private final String feeder;
   private final LongSupplier nanoClock;
 
+  @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
+
+  @GuardedBy("this") private NameState state = NameState.STARTING;
+
+  @GuardedBy("this") private RivalObserver rival = new RivalObserver();
+
   @GuardedBy("this") private long instance = newInstance();
 
-  // Null while the name is this feeder's.
-  @GuardedBy("this") private @Nullable TakeoverPolicy policy = new TakeoverPolicy(false);
+  @GuardedBy("this") private long waitStartNanos;
 
-  @GuardedBy("this") private long storedEpoch;
-
-  @GuardedBy("this") private @Nullable Takeover takeover;
-
+  // Set from a takeover by moved clients until the name is lost. It tells the rival to stand by.
   @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
-
-  @GuardedBy("this") private boolean isUnsupported;
-
-  @GuardedBy("this") private boolean wasRefused;
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
    *
-   * @param missingSince the first grant of this feeder's server that was not fed, if the rival has
-   *     confirmed history beyond it
-   * @param unfedSince the earliest time from which grants may be missing. If both servers have
-   *     served, it can be long ago. It proves nothing for a lease file, which may have the rival's
-   *     own grants, as on shared storage
+   * @param missingSince the time from which the server's grants may not have been fed. Empty from
+   *     level 10 on, where the cluster records that itself
    */
-  public record Takeover(Optional<Instant> missingSince, Optional<Instant> unfedSince) {}
+  public record Takeover(Optional<Instant> missingSince) {}
 
+  /**
+   * Describes the next session.
+   *
+   * @param id its identity, with the cluster's epoch at the last check, which a new epoch must
+   *     exceed
+   */
+  record Claim(FeederId id, Optional<Takeover> takeover) {}
+
+  /**
+   * Creates the guard without a check.
+   *
+   * @param installation identifies this feeder across restarts; see {@link #installationOf}
+   */
   public FeederNameGuard(
-      FeederChecker cluster, String source, String feeder, LongSupplier nanoClock) {
+      FeederChecker cluster,
+      String source,
+      String feeder,
+      long installation,
+      LongSupplier nanoClock) {
     this.cluster = cluster;
     this.source = source;
     this.feeder = feeder;
     this.nanoClock = nanoClock;
+    identity.setInstallation(installation);
+    waitStartNanos = nanoClock.getAsLong();
+    failureLogLimit = new LineLimit(1, Duration.ofMinutes(1), nanoClock);
+  }
+
+  /**
+   * Returns a number that tells feeders behind one IP address apart, by host name and a path of
+   * theirs.
+   */
+  public static long installationOf(Path path) {
+    String host = "";
+    try {
+      // InetAddress would ask DNS, which may be down during an outage.
+      host = Files.readString(Path.of("/proc/sys/kernel/hostname"));
+    } catch (IOException e) {
+      LOG.debug("cannot read the host name: {}", e.toString());
+    }
+    return (host + path.toAbsolutePath()).hashCode();
   }
 
   private static long newInstance() {
     return RANDOM.nextLong() | 1;
   }
 
-  /** Returns the identity with which to open a session. */
-  synchronized FeederId feederId(long epoch) {
-    return new FeederId(source, feeder, epoch, instance, replacesInstance);
+  /** Returns the session to open now; empty if the feeder must wait. */
+  synchronized Optional<Claim> claim() {
+    CheckFeederResponse last = rival.last();
+    if (isGuest()) {
+      Open role = Open.newBuilder().setGuestOf(feeder).build();
+      FeederId id =
+          new FeederId(source, identity.getName(), last.getGuest().getEpoch(), instance, role);
+      return Optional.of(new Claim(id, Optional.empty()));
+    }
+    if (isWaiting()) {
+      return Optional.empty();
+    }
+    boolean takesOver = state == NameState.TAKING_OVER;
+    Open.Builder role =
+        Open.newBuilder()
+            .setGuestIdentity(identity)
+            .setTakesOver(takesOver && rival.isLongRunning());
+    replacesInstance.ifPresent(role::setReplacesInstance);
+    FeederId id = new FeederId(source, feeder, last.getEpoch(), instance, role.build());
+    return Optional.of(
+        new Claim(id, takesOver ? Optional.of(new Takeover(missingSince())) : Optional.empty()));
+  }
+
+  @GuardedBy("this") private Optional<Instant> missingSince() {
+    if (!rival.isLongRunning() || rival.last().hasGuest()) {
+      return Optional.empty();
+    }
+    return rival
+        .lastGrant()
+        .or(() -> Optional.of(Instant.now().minusNanos(nanoClock.getAsLong() - waitStartNanos)));
   }
 
   /**
    * Returns the cluster's epoch of this feeder at the last check, which a new epoch must exceed.
    */
   synchronized long storedEpoch() {
-    return storedEpoch;
+    return rival.last().getEpoch();
   }
 
+  /** Notes a session under the feeder's own name. */
   public synchronized void onOpened() {
-    policy = null;
+    fire(Event.OPENED);
   }
 
   public synchronized boolean holdsName() {
-    return policy == null;
+    return state.holdsName();
   }
 
-  /** Returns whether another session is known to keep this feeder from feeding. */
+  /** Returns whether another session is known to have the name. The feeder may be its guest. */
   public synchronized boolean isWaiting() {
-    return policy != null && (wasRefused || policy.hasRival());
+    return state == NameState.REFUSED || state.hasRival();
   }
 
-  /** Returns each takeover once. */
-  synchronized Optional<Takeover> consumeTakeover() {
-    Optional<Takeover> result = Optional.ofNullable(takeover);
-    takeover = null;
-    return result;
-  }
-
-  /**
-   * Returns where to record the server's grants during this wait; empty if the name is this
-   * feeder's.
-   */
-  public synchronized Optional<UnfedGrants> unfedGrants() {
-    return Optional.ofNullable(policy).map(TakeoverPolicy::unfedGrants);
+  public synchronized boolean isGuest() {
+    return state.hasRival() && rival.isLongRunning() && rival.last().hasGuest();
   }
 
   /** Lets a feeder that waits for a rival take over once that has stopped; false if it has none. */
   public synchronized boolean reload() {
-    if (policy == null || !policy.hasRival()) {
+    if (!state.hasRival()) {
       return false;
     }
     LOG.info(
         "event=feeder_reloaded this feeder takes over if the other program with its name has stopped, or stops within a minute");
-    policy.onReload(nanoClock.getAsLong());
+    rival.restartOverlap(nanoClock.getAsLong());
+    fire(Event.RELOADED);
     return true;
   }
 
@@ -138,81 +192,102 @@ public final class FeederNameGuard {
     return holdsName();
   }
 
+  /** Like {@link #mayWrite}, but only logs a failed check. */
+  void poll() throws InterruptedException {
+    try {
+      var unused = mayWrite();
+    } catch (ApiException e) {
+      if (failureLogLimit.admits()) {
+        LOG.warn(
+            "event=feed_tried_again cannot check whether another program still uses this feeder's name, retrying: {}",
+            e.getMessage());
+      }
+    }
+  }
+
   synchronized CheckFeederRequest.Builder request() {
     return CheckFeederRequest.newBuilder()
         .setSource(source)
         .setFeeder(feeder)
         .setInstance(instance)
-        .setWaiting(policy != null && policy.hasRival())
-        .setNeedsReload(policy != null && policy.needsReload());
+        .setGuestIdentity(identity)
+        .setWaiting(state.hasRival())
+        .setNeedsReload(state == NameState.STANDBY);
   }
 
   private synchronized void onChecked(CheckFeederResponse other) {
-    TakeoverPolicy current = policy;
-    if (current == null) {
+    if (state.holdsName()) {
       return;
     }
-    storedEpoch = other.getEpoch();
-    boolean hadRival = current.hasRival();
-    boolean neededReload = current.needsReload();
-    boolean hadBothServed = current.unfedGrants().haveBothServed();
-    String address = other.getAddress().isEmpty() ? "an unknown address" : other.getAddress();
-    if (other.getInstance() == instance || current.mayTakeOver(other, nanoClock.getAsLong())) {
-      policy = null;
-      if (hadRival) {
-        takeOver(current, other, address);
-      }
-    } else if (current.hasRival() && !hadRival) {
-      LOG.warn(
-          "event=feeder_name_in_use another program at {} uses the name of feeder {} of source {}; this feeder sends nothing until it has stopped; stop the wrong one, or give each its own name",
-          address,
-          feeder,
-          source);
-    } else if (current.needsReload() && !neededReload) {
-      LOG.warn(
-          "event=feeder_needs_reload the program at {} keeps this feeder's name, so this feeder takes over by itself only if its DHCP server serves the clients instead; otherwise, if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP)",
-          address);
+    if (other.hasGuest()) {
+      identity.setName(other.getGuest().getName());
     }
-    if (policy != null && current.unfedGrants().haveBothServed() && !hadBothServed) {
+    boolean knewRival = state.hasRival() && rival.hasObserved();
+    Set<Event> events = rival.observe(other, nanoClock.getAsLong());
+    (other.getInstance() == instance ? Set.of(Event.OWN_SESSION) : events).forEach(this::fire);
+    if (state.hasRival() && !knewRival) {
       LOG.warn(
-          "event=feeder_needs_reload this feeder's DHCP server and that of the program at {} both grant leases, and only the other's are fed; if this one is right, stop the other and then reload this one (systemctl reload, or SIGHUP); if both are right, give each its own name",
-          address);
+          "event=feeder_name_in_use another program at {} uses the name of feeder {} of source {}; {}; stop the wrong one, or give each its own name",
+          rivalAddress(),
+          feeder,
+          source,
+          isGuest()
+              ? "this feeder only adds and renews leases, as the guest " + identity.getName()
+              : "this feeder sends nothing until it has stopped");
     }
   }
 
-  @GuardedBy("this") private void takeOver(TakeoverPolicy wait, CheckFeederResponse other, String address) {
-    Instant confirmed = Instant.ofEpochSecond(other.getConfirmedUntil());
-    Optional<Instant> first = toInstant(wait.unfedGrants().first());
-    takeover =
-        new Takeover(
-            first.filter(confirmed::isAfter),
-            toInstant(wait.unfedGrants().servedTogetherSince()).or(() -> first));
-    if (wait.hasTakenOverClients()) {
-      replacesInstance = OptionalLong.of(other.getInstance());
+  private synchronized void onCheckFailed(ApiException failure) throws ApiException {
+    // An older node lacks this call. Any other refusal is reported by the write that follows.
+    if (failure.kind() == Kind.REFUSED
+        && !failure.isUnauthenticated()
+        && !(state.hasRival() && rival.hasObserved())) {
+      fire(Event.CHECK_UNSUPPORTED);
+    }
+    if (!state.holdsName()) {
+      rival.onCheckFailed(nanoClock.getAsLong());
+      throw failure;
+    }
+  }
+
+  /** Makes the transition for an event, and runs the actions of the state that it enters. */
+  synchronized void fire(Event event) {
+    NameState before = state;
+    state = before.after(event);
+    if (state == before) {
+      return;
+    }
+    if (before.holdsName() && !state.holdsName()) {
+      rival = new RivalObserver();
+      waitStartNanos = nanoClock.getAsLong();
+      replacesInstance = OptionalLong.empty();
+    }
+    switch (state) {
+      case DISPLACED -> instance = newInstance(); // a clone of the running VM has the old one
+      case STANDBY ->
+          LOG.warn(
+              "event=feeder_needs_reload the program at {} keeps this feeder's name{}; if this feeder is the right one, stop the other and then reload this one (systemctl reload, or SIGHUP)",
+              rivalAddress(),
+              isGuest() ? " until its clients use this feeder's DHCP server" : "");
+      case TAKING_OVER -> onTakingOver(event);
+      case STARTING, REFUSED, OVERLAPPING, OWNER, UNCHECKED -> {}
+    }
+  }
+
+  @GuardedBy("this") private void onTakingOver(Event cause) {
+    if (cause == Event.CLIENTS_MOVED) {
+      replacesInstance = OptionalLong.of(rival.last().getInstance());
       LOG.warn(
-          "event=feeder_takes_over this feeder's DHCP server serves clients, and the program at {} with the same name has stopped or sends no grants; running a full resync",
-          address);
+          "event=feeder_takes_over this feeder's DHCP server serves the clients of the program at {} with the same name, which has stopped or sends no grants; running a full resync",
+          rivalAddress());
     } else {
       LOG.info(
           "event=feeder_takes_over the other program with this feeder's name has stopped; running a full resync");
     }
   }
 
-  private static Optional<Instant> toInstant(OptionalLong seconds) {
-    return seconds.stream().mapToObj(Instant::ofEpochSecond).findAny();
-  }
-
-  private synchronized void onCheckFailed(ApiException failure) throws ApiException {
-    if (policy == null) {
-      return;
-    }
-    if (failure.kind() != Kind.REFUSED || failure.isUnauthenticated() || policy.hasRival()) {
-      policy.onCheckFailed(nanoClock.getAsLong());
-      throw failure;
-    }
-    // An older node lacks this call. Any other refusal is reported by the write that follows.
-    isUnsupported = true;
-    policy = null;
+  @GuardedBy("this") private String rivalAddress() {
+    return rival.last().getAddress().isEmpty() ? "an unknown address" : rival.last().getAddress();
   }
 
   /**
@@ -226,39 +301,24 @@ public final class FeederNameGuard {
     if (!(wasOpen || SessionErrors.isNameInUse(failure) || SessionErrors.hasHeldEpoch(failure))) {
       throw failure;
     }
-    beginWait(wasOpen);
-    while (!holdsName()) {
-      Thread.sleep(POLL_MILLIS);
-      try {
-        var unused = mayWrite();
-      } catch (ApiException e) {
-        logCheckFailure(e);
-      }
-    }
+    fire(wasOpen ? Event.FENCED : Event.OPEN_REFUSED);
+    awaitClaim();
     synchronized (this) {
-      if (storedEpoch == Long.MAX_VALUE || (isUnsupported && !SessionErrors.isNameInUse(failure))) {
+      if (storedEpoch() == Long.MAX_VALUE
+          || (state == NameState.UNCHECKED && !SessionErrors.isNameInUse(failure))) {
         throw failure;
       }
     }
   }
 
-  private void logCheckFailure(ApiException failure) {
-    if (failureLogLimit.admits()) {
-      LOG.warn(
-          "event=feed_tried_again cannot check whether another program still uses this feeder's name, retrying: {}",
-          failure.getMessage());
-    }
-  }
-
-  private synchronized void beginWait(boolean wasDisplaced) {
-    wasRefused = true;
-    isUnsupported = false;
-    if (policy == null) {
-      policy = new TakeoverPolicy(wasDisplaced);
-      replacesInstance = OptionalLong.empty();
-    }
-    if (wasDisplaced) {
-      instance = newInstance(); // a clone of the running VM has the old one
+  /** Blocks until the feeder has the name, or a new check shows that it may be a guest. */
+  void awaitClaim() throws InterruptedException {
+    while (!holdsName()) {
+      Thread.sleep(POLL_INTERVAL.toMillis());
+      poll();
+      if (isGuest()) {
+        return;
+      }
     }
   }
 }

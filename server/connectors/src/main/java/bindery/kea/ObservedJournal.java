@@ -19,6 +19,11 @@ record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implem
   }
 
   @Override
+  public boolean marksLastEntries() {
+    return journal.marksLastEntries();
+  }
+
+  @Override
   public Tail open() throws IOException {
     return new ObservedTail(journal.open(), listener);
   }

@@ -28,7 +28,7 @@ final class FeederNameGuardTest {
   private @Nullable Kind failure;
   private final FeederNameGuard guard =
       new FeederNameGuard(
-          request -> respond(), "kea1", "kea-csv", () -> TimeUnit.SECONDS.toNanos(seconds));
+          request -> respond(), "kea1", "kea-csv", 1, () -> TimeUnit.SECONDS.toNanos(seconds));
 
   private CheckFeederResponse respond() throws ApiException {
     if (failure != null) {
@@ -57,7 +57,7 @@ final class FeederNameGuardTest {
   @EnumSource(names = {"CLOSED", "SILENT", "SESSION_STATE_UNSPECIFIED"})
   void deadSession_delaysNobody(SessionState state) throws Exception {
     assertThat(takesOverAfter(state, 1)).isZero();
-    assertThat(guard.consumeTakeover()).isEmpty();
+    assertThat(guard.claim().orElseThrow().takeover()).isEmpty();
   }
 
   @Test
@@ -68,7 +68,7 @@ final class FeederNameGuardTest {
     }
     assertThat(guard.request().getWaiting()).isFalse();
     assertThat(takesOverAfter(SessionState.SILENT, 1)).isZero();
-    assertThat(guard.consumeTakeover()).isEmpty();
+    assertThat(guard.claim().orElseThrow().takeover()).isEmpty();
   }
 
   @Test
@@ -77,7 +77,7 @@ final class FeederNameGuardTest {
     assertThat(guard.request().getWaiting()).isTrue();
 
     assertThat(takesOverAfter(SessionState.CLOSED, 60)).isEqualTo(4);
-    assertThat(guard.consumeTakeover()).isPresent();
+    assertThat(guard.claim().orElseThrow().takeover()).isPresent();
     assertThat(guard.storedEpoch()).isEqualTo(70);
   }
 
@@ -132,14 +132,27 @@ final class FeederNameGuardTest {
   }
 
   @Test
-  void displacedFeeder_needsAReloadOnlyIfTheOtherOneHadWaited() {
+  void displacedFeeder_needsAReloadOnlyIfTheOtherOneHadWaited() throws Exception {
     for (long instance : new long[] {0, 2}) {
-      TakeoverPolicy policy = new TakeoverPolicy(true);
-      CheckFeederResponse active = other.setInstance(instance).build();
-      assertThat(policy.mayTakeOver(active, 0)).isFalse();
-      assertThat(policy.mayTakeOver(active, TimeUnit.HOURS.toNanos(1))).isFalse();
-      assertThat(policy.needsReload()).isEqualTo(instance != 0);
+      guard.onOpened();
+      guard.fire(NameState.Event.FENCED);
+      other.setInstance(instance);
+
+      assertWaits(SessionState.ACTIVE, 3_600);
+
+      assertThat(guard.request().getNeedsReload()).isEqualTo(instance != 0);
     }
+  }
+
+  @Test
+  void feederBesideAnImport_isNoGuest_andItsResyncRemovesWhatWasImported() throws Exception {
+    other.setLongRunning(false).setInstance(0).getGuestBuilder().setName("guest");
+    assertWaits(SessionState.ACTIVE, 10);
+    assertThat(guard.claim()).isEmpty();
+
+    assertThat(takesOverAfter(SessionState.CLOSED, 60)).isEqualTo(4);
+
+    assertThat(guard.claim().orElseThrow().id().role().getTakesOver()).isFalse();
   }
 
   @Test

@@ -163,6 +163,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
       status.addFeeders(
           FeederStatus.newBuilder()
               .setName(feeder.getName())
+              .setGuestOf(feeder.getGuest().getOwner())
               .setAddress(connection.getAddress())
               .setNode(connection.getNode())
               .setLongRunning(connection.getLongRunning())

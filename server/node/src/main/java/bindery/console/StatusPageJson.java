@@ -216,7 +216,8 @@ public final class StatusPageJson {
             .addObject()
             .put("name", feeder.getName())
             .put("address", access.filter(feeder.getAddress()))
-            .put("node", feeder.getNode());
+            .put("node", feeder.getNode())
+            .put("guest_of", feeder.getGuestOf());
       }
     }
   }

@@ -5,9 +5,11 @@ import bindery.grpc.ApiCaller;
 import bindery.grpc.ClientConnection;
 import bindery.grpc.GrpcErrors;
 import bindery.log.v1.Feeder;
+import bindery.log.v1.OpenSession;
 import bindery.log.v1.Source;
 import bindery.model.PlainName;
 import bindery.store.StoreView;
+import bindery.store.model.Guests;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.CheckFeederResponse.SessionState;
@@ -60,14 +62,14 @@ final class CheckFeederHandler implements AutoCloseable {
     }
 
     var unused =
-        check(request)
+        check(request, client)
             .whenComplete(
                 (result, error) -> {
                   if (error != null) {
                     response.onError(GrpcErrors.of(error).asRuntimeException());
                   } else {
                     if (request.getWaiting() && result.getEpoch() != 0) {
-                      sessions.local().addWaiter(describeWaiter(request, client));
+                      sessions.local().addWaiter(describeWaiter(request, result, client));
                     }
                     response.onNext(result);
                     response.onCompleted();
@@ -76,7 +78,7 @@ final class CheckFeederHandler implements AutoCloseable {
   }
 
   private static FeederConnection describeWaiter(
-      CheckFeederRequest request, ClientConnection client) {
+      CheckFeederRequest request, CheckFeederResponse result, ClientConnection client) {
     return FeederConnection.newBuilder()
         .setSource(request.getSource())
         .setFeeder(request.getFeeder())
@@ -85,6 +87,7 @@ final class CheckFeederHandler implements AutoCloseable {
         .setCertificateEndSeconds(client.certificateEndSeconds())
         .setLongRunning(true)
         .setWaiting(true)
+        .setGuestName(result.getGuest().getEpoch() == 0 ? "" : result.getGuest().getName())
         .setNeedsReload(request.getNeedsReload())
         .build();
   }
@@ -94,40 +97,75 @@ final class CheckFeederHandler implements AutoCloseable {
       return Status.INVALID_ARGUMENT.withDescription(
           "invalid source or feeder (expected " + PlainName.WORDS + ")");
     }
+    String guest = request.getGuestIdentity().getName();
+    if (!guest.isEmpty() && !PlainName.matches(guest)) {
+      return Status.INVALID_ARGUMENT.withDescription(
+          "invalid guest name (expected " + PlainName.WORDS + ")");
+    }
     return caller.mayFeedAs(request.getSource())
         ? Status.OK
         : caller.deny(
             "feed as source " + request.getSource(), "a certificate that names this source");
   }
 
-  CompletableFuture<CheckFeederResponse> checkBefore(Open open) {
-    return check(
+  CompletableFuture<CheckFeederResponse> checkBefore(Open open, ClientConnection client) {
+    CheckFeederRequest.Builder request =
         CheckFeederRequest.newBuilder()
             .setSource(open.getSource())
             .setFeeder(open.getFeeder())
-            .build());
+            .setInstance(open.getInstance());
+    if (!open.getGuestOf().isEmpty()) {
+      request.setFeeder(open.getGuestOf()).getGuestIdentityBuilder().setName(open.getFeeder());
+    } else if (open.hasGuestIdentity()) {
+      request.setGuestIdentity(open.getGuestIdentity());
+    }
+    return check(request.build(), client);
   }
 
-  /** Returns OK if a feeder with an instance may replace the previous session of its name. */
+  /** Returns the log's form of an admitted request, given the state just before it. */
+  static OpenSession toCommand(Open open, CheckFeederResponse previous) {
+    // A guest that is restarted instead of reloaded does not know that it takes over.
+    boolean wasGuest = open.getGuestOf().isEmpty() && previous.getGuest().getEpoch() != 0;
+    return OpenSession.newBuilder()
+        .setSource(open.getSource())
+        .setFeeder(open.getFeeder())
+        .setEpoch(open.getEpoch())
+        .setLongRunning(open.getMode() == Open.Mode.LONG_RUNNING)
+        .setGuestOf(open.getGuestOf())
+        .setTakesOver(open.getTakesOver() || wasGuest)
+        .setFormerGuest(wasGuest ? previous.getGuest().getName() : "")
+        .setAwaitsRepair(open.getDefersToRunningFeeder() && previous.getHasRunningFeeder())
+        .build();
+  }
+
+  /** Returns OK if the feeder may replace the previous session of its name. */
   static Status admit(Open open, CheckFeederResponse previous) {
+    if (!open.getGuestOf().isEmpty()) {
+      return previous.hasGuest()
+          ? Status.OK
+          : Status.ALREADY_EXISTS.withDescription(
+              "source %s cannot accept %s as a guest now; wait until CheckFeeder offers a name"
+                  .formatted(open.getSource(), open.getFeeder()));
+    }
     boolean replacesIt =
         open.hasReplacesInstance() && open.getReplacesInstance() == previous.getInstance();
     boolean isInTheWay =
         open.getReconnect()
             ? previous.getState() != SessionState.SESSION_STATE_UNSPECIFIED
             : previous.getState() == SessionState.ACTIVE && !replacesIt;
-    return isInTheWay && previous.getInstance() != open.getInstance()
+    return open.getInstance() != 0 && isInTheWay && previous.getInstance() != open.getInstance()
         ? Status.ALREADY_EXISTS.withDescription(
             "another program at %s has opened a session as feeder %s of source %s"
                 .formatted(previous.getAddress(), open.getFeeder(), open.getSource()))
         : Status.OK;
   }
 
-  private CompletableFuture<CheckFeederResponse> check(CheckFeederRequest request) {
-    return barrier.get().thenApplyAsync(point -> read(request), reader);
+  private CompletableFuture<CheckFeederResponse> check(
+      CheckFeederRequest request, ClientConnection client) {
+    return barrier.get().thenApplyAsync(point -> read(request, client), reader);
   }
 
-  private CheckFeederResponse read(CheckFeederRequest request) {
+  private CheckFeederResponse read(CheckFeederRequest request, ClientConnection client) {
     CheckFeederResponse.Builder response = CheckFeederResponse.newBuilder();
     try (StoreView view = views.get()) {
       Source source =
@@ -135,7 +173,14 @@ final class CheckFeederHandler implements AutoCloseable {
               .filter(each -> each.getName().equals(request.getSource()))
               .findFirst()
               .orElse(Source.getDefaultInstance());
-      for (Feeder feeder : source.getFeedersList()) {
+      if (request.hasGuestIdentity() && view.rules().acceptsGuests()) {
+        new GuestOffers(sessions, view.rules().limits())
+            .find(source, request, client.address())
+            .ifPresent(response::setGuest);
+      }
+      for (Feeder feeder : Guests.excludeFrom(source)) {
+        response.setHasRunningFeeder(
+            response.getHasRunningFeeder() || repairsImports(source, feeder));
         if (feeder.getName().equals(request.getFeeder())) {
           addSession(source, feeder, response);
         } else if (view.rules().tracksCoverage() && isEndedImport(source, feeder)) {
@@ -192,6 +237,15 @@ final class CheckFeederHandler implements AutoCloseable {
     if (session.state() == SessionState.CLOSED && session.connection().hasGrantCount()) {
       response.setImportNewestCltt(session.connection().getNewestCltt());
     }
+  }
+
+  // Only the packaged feeders send an instance, and with --add they never resync.
+  private boolean repairsImports(Source source, Feeder feeder) {
+    if (!feeder.hasCoverage() || feeder.getSyncGeneration() == 0) {
+      return false;
+    }
+    SessionLocator.Located session = sessions.locate(source.getName(), feeder);
+    return session.state() == SessionState.ACTIVE && session.connection().getInstance() != 0;
   }
 
   // An aborted import removes nothing, but may have added leases that the server no longer has.

@@ -9,7 +9,6 @@ import bindery.grpc.GrpcErrors;
 import bindery.grpc.Proposer;
 import bindery.grpc.RequestMessageGuard;
 import bindery.log.v1.Command;
-import bindery.log.v1.OpenSession;
 import bindery.log.v1.Result;
 import bindery.model.Bytes;
 import bindery.model.LineLimit;
@@ -18,6 +17,7 @@ import bindery.model.UpdateLimits;
 import bindery.raft.model.ProposalPriority;
 import bindery.store.StoreView;
 import bindery.v1.Batch;
+import bindery.v1.CheckFeederResponse;
 import bindery.v1.Exchange;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
@@ -207,6 +207,12 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
               + "\" (expected 1..64 characters of [A-Za-z0-9._-] each)");
       return;
     }
+    if (!open.getGuestOf().isEmpty()
+        && (!PlainName.matches(open.getGuestOf()) || open.getGuestOf().equals(open.getFeeder()))) {
+      closeAsInvalid(
+          "invalid guest_of (expected the name of another feeder: " + PlainName.WORDS + ")");
+      return;
+    }
     if (!caller.mayFeedAs(open.getSource())) {
       close(
           caller.deny(
@@ -223,12 +229,14 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       }
       state = State.OPENING;
     }
-    if (open.getInstance() == 0) {
-      proposeSession(open, Opened.newBuilder());
+    if (open.getInstance() == 0
+        && open.getGuestOf().isEmpty()
+        && !open.getDefersToRunningFeeder()) {
+      proposeSession(open, CheckFeederResponse.getDefaultInstance());
     } else {
       var unused =
           checks
-              .checkBefore(open)
+              .checkBefore(open, client)
               .whenComplete(
                   (previous, error) -> {
                     Status status =
@@ -238,24 +246,23 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                     if (!status.isOk()) {
                       close(status);
                     } else if (!feeder.isCancelled()) {
-                      proposeSession(open, Opened.newBuilder().setPrevious(previous));
+                      proposeSession(open, previous);
                     }
                   });
     }
   }
 
-  private void proposeSession(Open open, Opened.Builder opened) {
+  private void proposeSession(Open open, CheckFeederResponse previous) {
+    Opened.Builder opened = Opened.newBuilder().setGuest(!open.getGuestOf().isEmpty());
+    if (open.getInstance() != 0) {
+      opened.setPrevious(previous);
+    }
     var unused =
         proposer
             .propose(
                 Command.newBuilder()
                     .setLevel(ProposedEntry.LEVEL)
-                    .setOpenSession(
-                        OpenSession.newBuilder()
-                            .setSource(open.getSource())
-                            .setFeeder(open.getFeeder())
-                            .setEpoch(open.getEpoch())
-                            .setLongRunning(open.getMode() == Open.Mode.LONG_RUNNING))
+                    .setOpenSession(CheckFeederHandler.toCommand(open, previous))
                     .build())
             .whenComplete((result, error) -> onOpened(open, opened, result, error));
   }

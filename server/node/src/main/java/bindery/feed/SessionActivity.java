@@ -183,7 +183,8 @@ final class SessionActivity {
         open.getSource(),
         open.getFeeder(),
         session,
-        open.getMode(),
+        // Like an import, a guest does not count as a connection of its source.
+        open.getGuestOf().isEmpty() ? open.getMode() : Open.Mode.ONE_TIME,
         endNanos,
         isSyncOpen ? Optional.of(progress(nowNanos)) : Optional.empty(),
         isSyncResumed,

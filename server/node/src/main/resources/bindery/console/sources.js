@@ -41,7 +41,7 @@ function state(source) {
 const nameAndFeeders = (source) => [
   source.name,
   ...source.feeders.filter((feeder) => feeder.address)
-    .map((feeder) => detail(`${feeder.name} at ${feeder.address} via ${feeder.node}`)),
+    .map((feeder) => detail(`${feeder.name} at ${feeder.address} via ${feeder.node}${feeder.guest_of ? " (guest)" : ""}`)),
 ];
 
 const COLUMNS = [

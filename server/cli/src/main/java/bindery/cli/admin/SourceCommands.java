@@ -127,7 +127,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
       name = "remove-feeder",
       description = {
         "Removes a feeder that will not return, such as one that was renamed. Until then, the lease"
-            + " history of its source is unknown from the time at which it stopped. No lease is removed."
+            + " history of its source is unknown from the time at which it stopped. No lease is removed.",
+        "After the removal of a stopped guest, the next resync of the source removes the leases that only the guest had."
       },
       footer = {"", "Example: bindery source remove-feeder kea1 kea-csv"},
       mixinStandardHelpOptions = true)

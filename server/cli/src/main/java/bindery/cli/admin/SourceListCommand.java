@@ -77,11 +77,20 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
       }
       LastContact.findCaveat(status, source).ifPresent(notes::add);
       for (FeederStatus feeder : source.getFeedersList()) {
+        String role = feeder.getGuestOf().isEmpty() ? "feeder" : "guest";
         if (!feeder.getAddress().isEmpty()) {
           notes.add(
-              "source %s: feeder %s is connected from %s to node %s"
+              "source %s: %s %s is connected from %s to node %s"
                   .formatted(
-                      source.getName(), feeder.getName(), feeder.getAddress(), feeder.getNode()));
+                      source.getName(),
+                      role,
+                      feeder.getName(),
+                      feeder.getAddress(),
+                      feeder.getNode()));
+        } else if (!feeder.getGuestOf().isEmpty()) {
+          notes.add(
+              "source %1$s: guest %2$s is not connected; resyncs keep its leases until you run: bindery source remove-feeder %1$s %2$s"
+                  .formatted(source.getName(), feeder.getName()));
         }
       }
       if (source.hasLagMillis()) {

@@ -308,7 +308,8 @@ final class StatusFormatter {
           .put("last_sequence", feeder.getLastSequence())
           .put("sync_open", feeder.getSyncOpen())
           .put("address", feeder.getAddress())
-          .put("node", feeder.getNode());
+          .put("node", feeder.getNode())
+          .put("guest_of", feeder.getGuestOf());
     }
   }
 }

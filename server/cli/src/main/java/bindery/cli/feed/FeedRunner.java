@@ -84,7 +84,8 @@ final class FeedRunner {
             revision = items.revision();
             tallyListener.committed(items);
           };
-      try (FeedStream stream = FeedStream.open(servers, feeder, options, listener)) {
+      try (FeedStream stream =
+          FeedStream.open(servers, isSync ? feeder.asImport() : feeder, options, listener)) {
         feed(stream);
       }
       if (syncPhase == SyncPhase.COMPLETE) {

@@ -34,7 +34,9 @@ record ImportPrompt(Confirmation confirmation, ApiArguments api, PrintWriter err
       throws ApiException, CommandException, InterruptedException {
     SourceStatus source = fetchSource(importer.source());
     List<FeederStatus> running =
-        source.getFeedersList().stream().filter(FeederStatus::getLongRunning).toList();
+        source.getFeedersList().stream()
+            .filter(feeder -> feeder.getLongRunning() && feeder.getGuestOf().isEmpty())
+            .toList();
     // Older nodes do not say which feeder is connected, but only a running one reports its lag.
     boolean overwrites = isSync && (!running.isEmpty() || source.hasLagMillis());
     boolean displaces =
@@ -50,7 +52,7 @@ record ImportPrompt(Confirmation confirmation, ApiArguments api, PrintWriter err
             .formatted(source.getName(), names.isEmpty() ? "" : ": " + String.join(", ", names)));
     if (overwrites) {
       lines.add(
-          "This import removes every lease of the source that its input lacks. Relays then withdraw those routes, until the feeder's next resync undoes the import.");
+          "This import replaces the leases of the source. Those that its input lacks are removed or put on hold. Relays can get wrong routes until the feeder's next resync undoes the import.");
       lines.add("To keep both sets of leases, use another --source.");
     }
     if (displaces) {

@@ -38,9 +38,9 @@ import org.slf4j.LoggerFactory;
  * Tails the lease files of a DHCPv6 server and feeds every entry to the cluster until stopped.
  *
  * <p>It starts with a full resync or resumes from a saved position, and resyncs after every gap,
- * and after another program has replaced its leases. It waits through any cluster outage and while
- * another program uses its name, and fails if it is refused. Memory is bounded by one {@link
- * FeedStream} window and one entry.
+ * and after another program has replaced its leases. It waits through any cluster outage, is a
+ * guest while another feeder has its name, and fails if it is refused. Memory is bounded by one
+ * {@link FeedStream} window and one entry.
  */
 public final class LeaseFileTailer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileTailer.class);
@@ -127,7 +127,13 @@ public final class LeaseFileTailer {
     coverage = new CoverageSupport(admin);
     progress = new TailerProgressReporter(tracker, state, admin, reporter, System::nanoTime);
     FeederChecker checker = FeederChecker.of(adminServers, options.callTimeout());
-    guard = new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
+    guard =
+        new FeederNameGuard(
+            checker,
+            options.source(),
+            options.feeder(),
+            FeederNameGuard.installationOf(options.file()),
+            System::nanoTime);
     lifecycle =
         new FeederLifecycle(
             servers, FeedOptions.DEFAULT.withSourceClock(System::currentTimeMillis), guard);
@@ -208,18 +214,15 @@ public final class LeaseFileTailer {
     checkDirectories();
     journal.check();
     // Each task can block on the cluster, the server or the file, so each has a thread.
-    try (UnfedGrantReader grants =
-            new UnfedGrantReader(journal, guard, InstantSource.system(), options.pollInterval());
-        BackgroundRunner runner =
-            new BackgroundRunner(
-                "follow-aside", 4 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
+    try (BackgroundRunner runner =
+        new BackgroundRunner(
+            "follow-aside", 3 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
       runner.repeat(
           "feed-progress",
           Duration.ZERO,
           TailerProgressReporter.CHECK_INTERVAL,
           this::reportProgress);
       runner.repeatAfterReturnedDelay("cluster-level", RETRY_DELAY, coverage::refresh);
-      runner.repeatAfterReturnedDelay("unfed-grants", RETRY_DELAY, grants::poll);
       for (BackgroundTask task : backgroundTasks) {
         task.onStart(guard);
         awaitReady(task);

@@ -14,6 +14,11 @@ public interface LeaseJournal {
   /** Verifies that the existing files, if any, are readable lease files. */
   void check() throws IOException;
 
+  /** Returns whether the last entry of each lease is marked as current. */
+  default boolean marksLastEntries() {
+    return false;
+  }
+
   /** Starts at the beginning; throws {@link NoSuchFileException} if there is no file yet. */
   Tail open() throws IOException;
 

@@ -247,7 +247,7 @@ final class TailerSession {
     enter(Phase.READING);
     state.beginResync(initialBytes, tracker.counts().read());
     reporter.accept("starting a full resync of " + options.file());
-    if (options.isAuthoritative()) {
+    if (marksResyncs()) {
       writer.beginSync(state::resyncShare);
     }
   }
@@ -268,7 +268,9 @@ final class TailerSession {
       } else {
         delay.record(entry);
         feedEntry(
-            coverage.withEndTimes(entry),
+            isSkippedByGuest(entry)
+                ? new Ignored(entry.lines(), "replaced row")
+                : coverage.withEndTimes(entry),
             new EntryLocation(current.fileNumber(), current.position()));
       }
       if (phase == Phase.READING
@@ -289,6 +291,20 @@ final class TailerSession {
         return;
       }
     }
+  }
+
+  // A guest's resync removes nothing, but the cluster must not take its rows for live updates.
+  private boolean marksResyncs() {
+    return options.isAuthoritative() || stream.feeder().isGuest();
+  }
+
+  // The earlier rows of a copied file are the owner's past, and must not be applied again.
+  private boolean isSkippedByGuest(FeedEntry entry) {
+    return phase == Phase.READING
+        && stream.feeder().isGuest()
+        && journal.marksLastEntries()
+        && entry instanceof FeedEntry.Update update
+        && !update.exchange().getCurrent();
   }
 
   private void sendCoverage(LeaseJournal.Tail current) throws ApiException, InterruptedException {
@@ -352,7 +368,7 @@ final class TailerSession {
       return;
     }
     boolean isComplete = isClean && tracker.counts().rejected() == rejectedBefore;
-    if (phase == Phase.DRAINING && options.isAuthoritative()) {
+    if (phase == Phase.DRAINING && marksResyncs()) {
       writer.endSync(isComplete);
       enter(Phase.ENDING);
       return;
@@ -462,7 +478,11 @@ final class TailerSession {
     AckedProgress acked = tracker.acked();
     long session = stream.opened().getSession();
     attemptedSession = session;
-    if (positionFile.isEmpty() || phase != Phase.TAILING || acked.position().isEmpty()) {
+    // A guest's position would let its next start skip the rows that a guest may not apply.
+    if (positionFile.isEmpty()
+        || stream.feeder().isGuest()
+        || phase != Phase.TAILING
+        || acked.position().isEmpty()) {
       return;
     }
     boolean isClean =

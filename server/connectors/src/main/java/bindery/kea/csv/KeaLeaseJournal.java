@@ -43,6 +43,11 @@ public final class KeaLeaseJournal implements LeaseJournal {
   }
 
   @Override
+  public boolean marksLastEntries() {
+    return true;
+  }
+
+  @Override
   public Tail open() throws IOException {
     return KeaLeaseTail.open(file, pollInterval, variables, System::nanoTime);
   }

@@ -10,7 +10,6 @@ import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
 import bindery.feeder.SweepCount;
-import bindery.feeder.UnfedGrants;
 import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
 import bindery.http.PageResponse;
@@ -151,7 +150,12 @@ public final class HaConnector implements AutoCloseable {
     links.onBackupAck(commitWait::update);
     FeederChecker checker = FeederChecker.of(adminServers, CALL_TIMEOUT);
     FeederNameGuard guard =
-        new FeederNameGuard(checker, options.source(), options.feeder(), System::nanoTime);
+        new FeederNameGuard(
+            checker,
+            options.source(),
+            options.feeder(),
+            FeederNameGuard.installationOf(options.stateDirectory()),
+            System::nanoTime);
     links.guardWith(guard);
 
     FeedOptions feedOptions =
@@ -338,7 +342,7 @@ public final class HaConnector implements AutoCloseable {
     linkSync.close();
     feed.close(); // before the endpoint, so that Kea gets its responses
     endpoint.close();
-    if (guard.isWaiting() && guard.unfedGrants().filter(UnfedGrants::isEmpty).isPresent()) {
+    if (guard.isWaiting()) {
       gaps.forgetIdleWait();
     }
     gaps.close();

@@ -152,7 +152,7 @@ public final class KeaLinkSync {
     }
     try {
       if (guard.isPresent() && !guard.get().mayWrite()) {
-        return false;
+        return guard.get().isGuest(); // a guest feeds without links
       }
       if (state.config().equals(imported) && !isRetryDue) {
         restoreDeletedLinks(state.config().get());

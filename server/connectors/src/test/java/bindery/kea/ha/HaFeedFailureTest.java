@@ -51,6 +51,7 @@ final class HaFeedFailureTest {
               FeederChecker.of(servers, HaConnectorFixture.TIMEOUT),
               "kea1",
               "kea-ha",
+              1,
               System::nanoTime);
       try (HaFeed feed =
           new HaFeed(

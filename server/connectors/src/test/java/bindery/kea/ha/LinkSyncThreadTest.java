@@ -51,7 +51,7 @@ final class LinkSyncThreadTest {
             line -> {},
             System::nanoTime);
     FeederChecker current = request -> checker.check(request);
-    FeederNameGuard guard = new FeederNameGuard(current, "kea1", "host", System::nanoTime);
+    FeederNameGuard guard = new FeederNameGuard(current, "kea1", "host", 1, System::nanoTime);
     guard.onOpened();
     thread =
         new LinkSyncThread(

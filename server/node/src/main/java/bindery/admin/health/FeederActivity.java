@@ -8,6 +8,7 @@ import bindery.peer.v1.SourceReport;
 import bindery.peer.v1.UnlinkedReport;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
+import bindery.store.model.Guests;
 import bindery.store.model.SourceMode;
 import bindery.v1.FeederConnection;
 import bindery.v1.SyncProgress;
@@ -71,7 +72,8 @@ public final class FeederActivity {
    * @param nowMillis the current time by the cluster's clock, in milliseconds since 1970
    */
   public OptionalLong heardMillis(Source source, long nowMillis) {
-    if (source.getFeedersList().stream().anyMatch(each -> connection(source, each).isPresent())) {
+    List<Feeder> feeders = Guests.excludeFrom(source);
+    if (feeders.stream().anyMatch(each -> connection(source, each).isPresent())) {
       return OptionalLong.of(0);
     }
     SourceReport report = reportOf(source);
@@ -84,7 +86,7 @@ public final class FeederActivity {
     }
     // The reports omit one-time imports, and all contact before the cluster's last restart.
     long stored =
-        source.getFeedersList().stream()
+        feeders.stream()
             .mapToLong(Feeder::getLastItemMillis)
             .reduce(source.getLastItemMillis(), Math::max);
     if (stored != 0) {

@@ -151,7 +151,7 @@ public final class SourceDiagnostics {
               .formatted(Plural.of(leases.count(), "lease"), leases.feeder()),
           "the cluster keeps a newer version of leases such as "
               + leases.example()
-              + ", because another feeder or source also reports them");
+              + ", because another feeder or source also reports them, or the server has ended only an older grant");
     }
     if (!activity.isDisconnected(source)) {
       for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
@@ -169,6 +169,13 @@ public final class SourceDiagnostics {
     }
   }
 
+  private static String describeWait(FeederConnection waiter) {
+    if (!waiter.getGuestName().isEmpty()) {
+      return " is the guest " + waiter.getGuestName();
+    }
+    return waiter.getNeedsReload() ? " is waiting for a reload" : " is waiting";
+  }
+
   private void checkDuplicates(Source source, Feeder feeder) {
     Optional<FeederConnection> running = activity.connection(source, feeder);
     // A feeder that has just taken over can still be listed as waiting at another node.
@@ -176,11 +183,7 @@ public final class SourceDiagnostics {
     String waiting =
         activity.waiting(source, feeder).stream()
             .filter(each -> runningInstance == 0 || each.getInstance() != runningInstance)
-            .map(
-                each ->
-                    "the one at "
-                        + locate(each)
-                        + (each.getNeedsReload() ? " is waiting for a reload" : " is waiting"))
+            .map(each -> "the one at " + locate(each) + describeWait(each))
             .distinct()
             .limit(EXAMPLES_MAX)
             .collect(Collectors.joining(", and "));

@@ -129,8 +129,9 @@ public record SourceWarning(
     DUPLICATE_FEEDER(
         "duplicate-feeder",
         Missing.LEASES,
-        "Stop the wrong feeder, such as the one on a copied host. If the waiting feeder is the"
-            + " right one, then reload it (systemctl reload). If both are right, give them different names"),
+        "To make the guest or waiting feeder the owner, stop the other feeder, and reload the remaining one"
+            + " (systemctl reload). If it is on a copied host, stop it instead; for a guest, then run"
+            + " bindery source remove-feeder {source} GUEST, and reload the owner"),
     /** The certificate of a long-running feeder expires soon. */
     CERTIFICATE(
         "certificate",

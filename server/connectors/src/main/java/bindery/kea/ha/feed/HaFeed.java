@@ -136,10 +136,6 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   public synchronized CompletableFuture<DeliveryResult> submit(List<Item> items) {
     PendingItems entry = offer(items, false);
     if (entry == null) {
-      lifecycle
-          .guard()
-          .unfedGrants()
-          .ifPresent(grants -> items.forEach(item -> grants.addLive(item.getExchange())));
       markLagging(
           "cannot queue a lease update because the feed to the cluster is disconnected or full");
       return CompletableFuture.completedFuture(DeliveryResult.of(DeliveryResult.State.NOT_TAKEN));
@@ -383,8 +379,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
 
     @Override
     public void onTakeover(FeederNameGuard.Takeover takeover) {
-      // Kea sends a backup only its own grants.
-      gaps.onTakeover(takeover.unfedSince());
+      gaps.onTakeover(takeover.missingSince());
       onRestored.run();
     }
 

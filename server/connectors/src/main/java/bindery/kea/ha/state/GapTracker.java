@@ -154,22 +154,22 @@ public final class GapTracker implements AutoCloseable {
   }
 
   /**
-   * Moves the start of the open gap to Kea's first unfed grant, or else to the present. Until then,
-   * this feeder only waited for its name and missed nothing. The gap of an earlier run stays,
-   * because that run's grants are unknown.
+   * Moves the start of the open gap to the given time, or else to the present. Until then, the
+   * other feeder's server served the clients. The gap of an earlier run stays, because that run's
+   * grants are unknown.
    */
-  public synchronized void onTakeover(Optional<Instant> firstUnfedGrant) {
+  public synchronized void onTakeover(Optional<Instant> missingSince) {
     if (current != null && !isInherited) {
       Gap moved =
           new Gap(
-              firstUnfedGrant.orElseGet(scheduler::instant),
+              missingSince.orElseGet(scheduler::instant),
               "this feeder has taken over from another program with its name");
       current = moved;
       writer.submit(() -> writeFile(moved));
     }
   }
 
-  /** Keeps the next run from inheriting the gap of a feeder that has only waited for its name. */
+  /** Keeps the next run from inheriting the gap of a feeder that does not have its name. */
   public synchronized void forgetIdleWait() {
     if (!isInherited) {
       writer.submit(this::deleteFile);
