@@ -1,13 +1,16 @@
 package bindery.kea.check;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
 import java.net.URI;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Predicate;
 
 /**
  * Compares the TLS settings of one HA relationship with the feeder's, in both directions. It opens
@@ -28,16 +31,14 @@ final class HaTlsChecks {
   }
 
   /**
-   * Returns why Kea cannot send updates to the feeder. A peer at another address, such as a proxy,
-   * is skipped. With a wildcard address any peer can be the feeder, so one without a problem is
-   * enough.
+   * Returns why Kea cannot send updates to the feeder. A peer at an address where the feeder does
+   * not listen, such as a proxy, is skipped. If several peers can be the feeder, one without a
+   * problem is enough.
    */
   Optional<String> checkUpdates(List<JsonNode> peers, InetSocketAddress listenAddress) {
-    boolean isWildcard =
-        !listenAddress.isUnresolved() && listenAddress.getAddress().isAnyLocalAddress();
     Optional<String> problem = Optional.empty();
     for (JsonNode peer : peers) {
-      if (isWildcard || isAt(peer, () -> listenAddress)) {
+      if (isAt(peer, address -> reaches(address, listenAddress))) {
         problem = checkUpdates(peer);
         if (problem.isEmpty()) {
           break;
@@ -75,7 +76,7 @@ final class HaTlsChecks {
   Optional<String> checkReads(URI url, boolean hasListener) {
     for (JsonNode peer : relationship.path("peers")) {
       boolean isThisServer = peer.path("name").equals(relationship.path("this-server-name"));
-      if ((hasListener || !isThisServer) && isAt(peer, () -> addressOf(url))) {
+      if ((hasListener || !isThisServer) && isAt(peer, address -> address.equals(addressOf(url)))) {
         if (usesTls(peer) != isHttps(url)) {
           return Optional.of(
               usesTls(peer)
@@ -148,9 +149,29 @@ final class HaTlsChecks {
     }
   }
 
-  private static boolean isAt(JsonNode peer, Supplier<InetSocketAddress> address) {
+  // A wildcard stands for the addresses of this host only.
+  private static boolean reaches(InetSocketAddress target, InetSocketAddress listenAddress) {
+    if (target.isUnresolved()
+        || listenAddress.isUnresolved()
+        || !listenAddress.getAddress().isAnyLocalAddress()) {
+      return target.equals(listenAddress);
+    }
+    return target.getPort() == listenAddress.getPort() && isOnThisHost(target.getAddress());
+  }
+
+  private static boolean isOnThisHost(InetAddress address) {
     try {
-      return addressOf(URI.create(peer.path("url").asText())).equals(address.get());
+      return address.isLoopbackAddress()
+          || address.isAnyLocalAddress()
+          || NetworkInterface.getByInetAddress(address) != null;
+    } catch (SocketException e) {
+      return false; // The check fails only for a known mismatch.
+    }
+  }
+
+  private static boolean isAt(JsonNode peer, Predicate<InetSocketAddress> isWanted) {
+    try {
+      return isWanted.test(addressOf(URI.create(peer.path("url").asText())));
     } catch (IllegalArgumentException e) {
       return false; // Kea does not start with this peer
     }

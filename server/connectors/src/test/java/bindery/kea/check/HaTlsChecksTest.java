@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.ha.options.CertificateFiles;
 import bindery.v1.Finding;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -106,13 +109,27 @@ final class HaTlsChecksTest {
     }
   }
 
-  @Test
-  void tlsProxy_onAnotherAddress_passesBeforeTheFirstUpdate() throws Exception {
-    HaPeerChecks checks =
-        new HaPeerChecks(
-            new InetSocketAddress("127.0.0.2", 8_765), List.of(), FeederTlsFiles.NONE, () -> 0);
+  @ParameterizedTest
+  @CsvSource({"127.0.0.2, 127.0.0.1", "0.0.0.0, 203.0.113.77", "::, [2001:db8::77]"})
+  void tlsProxy_onAnotherAddress_passesBeforeTheFirstUpdate(String listenHost, String proxyHost)
+      throws Exception {
+    assertThat(checkPlainFeeder(listenHost, proxyHost)).isEmpty();
+  }
 
-    assertThat(check(CONFIG.formatted("", TLS), checks)).isEmpty();
+  @Test
+  void tlsMismatch_withAWildcardAddress_failsForEachAddressOfThisHost() throws Exception {
+    List<String> hosts = new ArrayList<>(List.of("127.0.0.2", "0.0.0.0"));
+    NetworkInterface.networkInterfaces()
+        .flatMap(NetworkInterface::inetAddresses)
+        .filter(Inet4Address.class::isInstance)
+        .forEach(address -> hosts.add(address.getHostAddress()));
+
+    for (String host : hosts) {
+      assertThat(checkPlainFeeder("0.0.0.0", host))
+          .as(host)
+          .extracting(Finding::getName)
+          .containsExactly("backup-peer");
+    }
   }
 
   @Test
@@ -132,6 +149,14 @@ final class HaTlsChecksTest {
       assertThat(check(CONFIG.formatted("", TLS), checks)).isEmpty();
       assertThat(check(CONFIG.formatted("'heartbeat-delay': 5000,", TLS), checks)).isEmpty();
     }
+  }
+
+  private static List<Finding> checkPlainFeeder(String listenHost, String tlsPeerHost)
+      throws Exception {
+    return check(
+        CONFIG.formatted("", TLS).replace("127.0.0.1:8765", tlsPeerHost + ":8765"),
+        new HaPeerChecks(
+            new InetSocketAddress(listenHost, 8_765), List.of(), FeederTlsFiles.NONE, () -> 0));
   }
 
   private static List<Finding> check(String config, HaPeerChecks checks) throws Exception {
