@@ -27,9 +27,13 @@ record KernelRouteReader(RoutePlan plan, KernelRoutes kernel) {
     plan.endListing();
   }
 
-  void readForeign() throws IOException {
+  void readForeign(ScanPause pause) throws IOException {
     ForeignRouteScan scan = plan.beginScan();
-    kernel.read(route -> plan.recordForeignRoute(scan, route));
+    kernel.read(
+        route -> {
+          pause.awaitResume();
+          plan.recordForeignRoute(scan, route);
+        });
     plan.endScan(scan);
   }
 }

@@ -28,6 +28,9 @@ final class KernelRouteSync {
   private static final Logger LOG = LoggerFactory.getLogger(KernelRouteSync.class);
   private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+  // A flapping port must not delay a scan until its ip process times out.
+  private static final Duration SCAN_PAUSE_MAX = Duration.ofSeconds(15);
+
   private final RoutePlan plan;
   private final KernelRoutes kernel;
   private final KernelRouteReader reader;
@@ -37,6 +40,7 @@ final class KernelRouteSync {
   private final LineLimit warningLimit;
 
   private @Nullable FutureTask<?> scan;
+  private ScanPause scanPause = new ScanPause(SCAN_PAUSE_MAX);
   private boolean isRead;
   private boolean hasFailed;
   private long failedNanos;
@@ -78,6 +82,7 @@ final class KernelRouteSync {
       }
       scanIfDue();
       int unlisted = schedule.isListingDue() ? listOwnRoutes() : 0;
+      scanPause.pause();
       int reinstalled = schedule.isCheckDue() ? checkRoutes() : 0;
       int lost = reinstalled + unlisted - applyChanges();
       if (lost > 0) {
@@ -99,6 +104,8 @@ final class KernelRouteSync {
       hasFailed = true;
       failedNanos = nanos.getAsLong();
       return false;
+    } finally {
+      scanPause.resume();
     }
   }
 
@@ -107,7 +114,7 @@ final class KernelRouteSync {
     schedule.beginListing();
     schedule.beginScan();
     reader.readAll();
-    schedule.endScan();
+    schedule.endScan(/* pausedNanos= */ 0);
     schedule.endListing();
     isRead = true;
     logConflicts();
@@ -147,11 +154,13 @@ final class KernelRouteSync {
   private void scanIfDue() throws IOException {
     if (scan == null && schedule.isScanDue()) {
       schedule.beginScan();
+      ScanPause pause = new ScanPause(SCAN_PAUSE_MAX);
+      scanPause = pause;
       scan =
           new FutureTask<>(
               () -> {
-                reader.readForeign();
-                schedule.endScan();
+                reader.readForeign(pause);
+                schedule.endScan(pause.waitedNanos());
                 return true;
               });
       scanner.execute(scan);

@@ -61,6 +61,7 @@ public final class RoutePlan {
   private static final int HELD = 128; // kept only because of the remove limit
   private static final int UNLISTED = 256; // was installed, but the last listing lacks it
   private static final int UNCHECKED = 512; // may be lost, so a check must add it again
+  private static final int IN_CHECK = 1_024; // the running check has yet to add it
 
   private final int protocol;
   private final int routesMax;
@@ -398,10 +399,18 @@ public final class RoutePlan {
 
   /**
    * Starts a check that also has all routes of some interfaces, and allows refused changes again.
+   * Routes that are marked later wait for the next check. If one check added a route twice, a
+   * refusal of the first attempt would hide the success of the second.
    */
   synchronized void beginCheck(Predicate<String> devices) {
     table.clearFlagsInAllRows(REFUSED);
-    flagInstalledRows(UNCHECKED, devices);
+    flagInstalledRows(IN_CHECK, devices);
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (table.hasFlag(row, UNCHECKED)) {
+        table.setFlags(row, IN_CHECK);
+      }
+    }
+    table.clearFlagsInAllRows(UNCHECKED);
   }
 
   /** Takes at most {@code count} additions of installed routes; only those of lost ones succeed. */
@@ -409,13 +418,13 @@ public final class RoutePlan {
     int now = seconds.getAsInt();
     List<RouteChange> checks = new ArrayList<>();
     for (int row = table.next(-1); row >= 0 && checks.size() < count; row = table.next(row)) {
-      if (table.hasFlag(row, UNCHECKED)
+      if (table.hasFlag(row, IN_CHECK)
           && table.hasFlag(row, INSTALLED)
           && !table.hasFlag(row, STALE | ENDED)
           && table.expiry(row) > now) {
         checks.add(new RouteChange(RouteChange.Kind.ADD, table.route(row), secondsLeft(row, now)));
       }
-      table.clearFlags(row, UNCHECKED);
+      table.clearFlags(row, IN_CHECK);
     }
     return checks;
   }

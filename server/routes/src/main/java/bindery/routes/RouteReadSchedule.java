@@ -185,8 +185,11 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
     hasRelatedChange = false;
   }
 
-  synchronized void endScan() {
-    scanDurationNanos = nanos.getAsLong() - scanStartNanos;
+  /**
+   * Ends a scan. The time that it was paused has cost nothing, so it does not delay the next one.
+   */
+  synchronized void endScan(long pausedNanos) {
+    scanDurationNanos = nanos.getAsLong() - scanStartNanos - pausedNanos;
   }
 
   private static long pauseAfter(long durationNanos) {

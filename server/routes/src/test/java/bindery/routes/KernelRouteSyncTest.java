@@ -3,6 +3,7 @@ package bindery.routes;
 import static bindery.routes.FakeKernelRoutes.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.KernelRoutes;
@@ -98,6 +99,44 @@ final class KernelRouteSyncTest {
 
     assertThat(scans).hasSize(1);
     assertHasOnlyOne();
+  }
+
+  @Test
+  void scan_pausesWhileRoutesAreRestored() throws Exception {
+    List<Thread> scans = new ArrayList<>();
+    scanner = scan -> scans.add(new Thread(scan));
+    installOne();
+    kernel.clear();
+    putForeign(TWO);
+    kernel.duringChange =
+        () -> {
+          scans.get(0).start();
+          await().until(scans.get(0)::getState, Thread.State.TIMED_WAITING::equals);
+        };
+    syncAfter(1);
+
+    assertHasOnlyOne();
+    await().until(() -> !scans.get(0).isAlive());
+  }
+
+  @Test
+  void port_thatComesUpDuringACheck_causesNoListing() throws IOException {
+    installOne();
+    kernel.clear();
+    kernel.errorsByPrefix.put(route(ONE).prefix(), "Nexthop device is not up.");
+    kernel.duringChange =
+        () -> {
+          plan.markUnchecked(route(ONE)); // a late notification of its deletion
+          schedule.onInterfaceChange("eth1", false);
+          kernel.duringChange = kernel.errorsByPrefix::clear;
+        };
+    syncAfter(1);
+    syncAfter(1);
+
+    assertHasOnlyOne();
+    assertThat(plan.stats().failing()).isZero();
+    syncAfter(60);
+    assertThat(kernel.ownReadCount).isZero();
   }
 
   @Test
