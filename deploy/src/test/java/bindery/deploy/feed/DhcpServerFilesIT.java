@@ -198,19 +198,71 @@ final class DhcpServerFilesIT {
     node.process().awaitLog("event=feed_part_ignored source=kea-odd client=0003000102005e400001");
   }
 
-  @Test
-  void realDhcpd_fedAsDocumented_yieldsAllClients() throws Exception {
+  /** Runs a real dhcpd until it has served these clients. The output has the prefix of each. */
+  private static CommandResult runDhcpd(Path config, Path leaseFile, String... clients)
+      throws IOException, InterruptedException {
     assertThat(DHCPD).as("ISC dhcpd, which deploy/verify unpacks").exists();
-    Path leaseFile = write("dhcpd6.leases", "");
-    CommandResult served =
-        execute(
+    String script = Path.of("src/test/resources/dhcpd/serve.py").toAbsolutePath().toString();
+    Stream<String> command =
+        Stream.of(
             "unshare",
             "--net",
             "python3",
-            Path.of("src/test/resources/dhcpd/serve.py").toAbsolutePath().toString(),
+            script,
             DHCPD.toString(),
-            write("dhcpd6.conf", DHCPD_CONF).toString(),
-            leaseFile.toString(),
+            config.toString(),
+            leaseFile.toString());
+    return execute(Stream.concat(command, Stream.of(clients)).toArray(String[]::new));
+  }
+
+  private static void awaitLease(String client, String lease) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertThat(leases("client " + client)).containsExactly(lease));
+  }
+
+  @Test
+  void realDhcpd_onACopiedHost_addsLeasesAsAGuest_andTakesNone() throws Exception {
+    String pool =
+        "option dhcp6.rapid-commit; subnet6 2001:db8:d::/64 { prefix6 3fff:e:0:100:: 3fff:e:0:100:: /56;";
+    Path onePrefix = write("one-prefix.conf", pool + " }\n");
+    Path twoPrefixes =
+        write("two-prefixes.conf", pool + " prefix6 3fff:e:0:200:: 3fff:e:0:200:: /56; }\n");
+    String customer = "0003000102005e600001";
+    String tester = "0003000102005e600002";
+    String newcomer = "0003000102005e600003";
+    Path original = write("original.leases", "");
+    Path copy = write("copy.leases", DHCPD_HEADER);
+    run(0, "link put copied 2001:db8:e::/64 --pool 3fff:e::/48");
+    assertThat(runDhcpd(onePrefix, original, customer).lines())
+        .containsExactly("3fff:e:0:100::/56");
+
+    try (var owner =
+        node.startFeeder("original", "dhcpd", original.toString(), "--follow", "--source=copied")) {
+      owner.awaitLog("resynced");
+      try (var guest =
+          node.startFeeder("copy", "dhcpd", copy.toString(), "--follow", "--source=copied")) {
+        guest.awaitLog("resynced");
+        assertThat(guest.log()).contains("as the guest dhcpd.guest-");
+
+        assertThat(runDhcpd(onePrefix, copy, tester).lines()).containsExactly("3fff:e:0:100::/56");
+        assertThat(runDhcpd(twoPrefixes, copy, newcomer).lines())
+            .containsExactly("3fff:e:0:200::/56");
+
+        awaitLease(newcomer, "3fff:e:0:200::/56");
+        assertThat(leases("client " + customer)).containsExactly("3fff:e:0:100::/56");
+        run(EXIT_NOTHING_FOUND, "query client " + tester);
+      }
+    }
+  }
+
+  @Test
+  void realDhcpd_fedAsDocumented_yieldsAllClients() throws Exception {
+    Path leaseFile = write("dhcpd6.leases", "");
+    CommandResult served =
+        runDhcpd(
+            write("dhcpd6.conf", DHCPD_CONF),
+            leaseFile,
             "0003000102005e200041",
             "0003000102005e200042",
             "0003",
