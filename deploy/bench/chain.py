@@ -54,7 +54,7 @@ class Site:
 
     def __init__(self, folder, program, per_second):
         self.folder, self.program, self.per_second = tempfile.mkdtemp(dir=folder), program, per_second
-        self.servers, self.cluster, self.stack = [], None, contextlib.ExitStack()
+        self.servers, self.feeders, self.cluster, self.stack = [], [], None, contextlib.ExitStack()
 
     def __enter__(self):
         return self
@@ -102,6 +102,7 @@ class Site:
                  *options, *self.cluster.servers()], log, functools.partial(has_resynced, log))
             self.stack.callback(process.wait, 60)
             self.stack.callback(process.terminate)
+            self.feeders.append(process)
 
     def feeder_metric(self, name):
         with urllib.request.urlopen(f"http://127.0.0.1:{FEEDER_PORT}/metrics", timeout=30) as page:
@@ -113,9 +114,9 @@ class Site:
     def kea_mib(self):
         return nodes.peak_mib(self.servers[0].process.pid)
 
-    def storm(self, queried=()):
+    def storm(self, queried=(), seconds=storm.SECONDS):
         """Sends the storm. Relays query the given nodes."""
-        load = storm.Storm(self.per_second)
+        load = storm.Storm(self.per_second, seconds)
         relays = storm.Relays(load, queried)
         load.send(relays.start)
         times = load.granted.values()
