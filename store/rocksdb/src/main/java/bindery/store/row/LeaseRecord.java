@@ -151,15 +151,15 @@ public record LeaseRecord(
   }
 
   public LeaseRecord withHolders(List<HoldingSource> changed) {
-    return with(changed, sequence, since, isLineAssumed);
+    return with(changed, since, isLineAssumed);
   }
 
   public LeaseRecord withSince(long start) {
-    return start == since ? this : with(holders, sequence, start, isLineAssumed);
+    return start == since ? this : with(holders, start, isLineAssumed);
   }
 
   public LeaseRecord withLineAssumed(boolean isAssumed) {
-    return isAssumed == isLineAssumed ? this : with(holders, sequence, since, isAssumed);
+    return isAssumed == isLineAssumed ? this : with(holders, since, isAssumed);
   }
 
   /** Moves the server's times. The start of the period is in cluster time already. */
@@ -185,13 +185,26 @@ public record LeaseRecord(
         isLineAssumed);
   }
 
+  /**
+   * Compares all fields except {@code holders}, {@code sequence} and {@code since}. A resync does
+   * so for every lease, and the generated {@code equals} is slow without the C2 compiler.
+   */
   public boolean hasSameContent(LeaseRecord other) {
     return cltt == other.cltt
-        && with(other.holders, other.sequence, other.since, isLineAssumed).equals(other);
+        && key.equals(other.key)
+        && iaid == other.iaid
+        && granted == other.granted
+        && preferredEnd == other.preferredEnd
+        && validEnd == other.validEnd
+        && hint.equals(other.hint)
+        && feeder == other.feeder
+        && options.equals(other.options)
+        && poolId == other.poolId
+        && hostname.equals(other.hostname)
+        && isLineAssumed == other.isLineAssumed;
   }
 
-  private LeaseRecord with(
-      List<HoldingSource> newHolders, long newSequence, long newSince, boolean isAssumed) {
+  private LeaseRecord with(List<HoldingSource> newHolders, long newSince, boolean isAssumed) {
     return new LeaseRecord(
         key,
         iaid,
@@ -201,7 +214,7 @@ public record LeaseRecord(
         cltt,
         hint,
         feeder,
-        newSequence,
+        sequence,
         newHolders,
         options,
         poolId,

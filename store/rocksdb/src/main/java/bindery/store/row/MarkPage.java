@@ -51,6 +51,21 @@ public final class MarkPage {
           .bytes(Keys.lease(Keys.GLOBAL_SPACE, kind, length, first))
           .toArray();
     }
+
+    // The generated equals and hashCode are slow without the C2 compiler.
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Id that
+          && source == that.source
+          && kind == that.kind
+          && length == that.length
+          && first.equals(that.first);
+    }
+
+    @Override
+    public int hashCode() {
+      return (first.hashCode() * 31 + length) * 31 + source;
+    }
   }
 
   /** Returns the start of the keys of all pages. */

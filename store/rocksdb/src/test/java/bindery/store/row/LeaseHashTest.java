@@ -43,6 +43,19 @@ final class LeaseHashTest {
     }
   }
 
+  @Test
+  void hasSameContent_ignoresOnlyHoldersSequenceAndSince() throws Exception {
+    for (Object variant : variants(LEASE)) {
+      LeaseRecord changed = (LeaseRecord) variant;
+      boolean isIgnored =
+          !changed.holders().equals(LEASE.holders())
+              || changed.sequence() != LEASE.sequence()
+              || changed.since() != LEASE.since();
+
+      assertThat(LEASE.hasSameContent(changed)).as("%s", changed).isEqualTo(isIgnored);
+    }
+  }
+
   private static byte[] hashed(LeaseRecord lease) {
     RowEncoder out = new RowEncoder(256);
     lease.writeForHash(out);
