@@ -11,6 +11,7 @@ import bindery.kea.lease.RelayVariablesTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,7 +36,8 @@ final class RewrittenRowsTest {
     try (FeedInput reader = KeaLeaseFileReader.open(file, RelayVariablesTest.VARIABLES)) {
       for (FeedEntry entry = reader.next(); entry != null; entry = reader.next()) {
         if (entry instanceof FeedEntry.Update) {
-          fedLines.add(entry.lines().first());
+          LongStream.rangeClosed(entry.lines().first(), entry.lines().last())
+              .forEach(fedLines::add);
         }
       }
     }

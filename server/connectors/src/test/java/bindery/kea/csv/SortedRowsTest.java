@@ -127,9 +127,12 @@ final class SortedRowsTest {
         .toList();
   }
 
-  /** Returns the entries of that client's two rows, read from a file that is not reordered. */
+  /**
+   * Returns the entries of that client's two rows, read from a file with a blank line between them.
+   */
   private List<FeedEntry> readClientAlone() throws Exception {
-    return KeaCsvRows.read(KeaCsvRows.write(file, rows.get(CLIENTS), rows.get(rows.size() - 1)));
+    return KeaCsvRows.read(
+        KeaCsvRows.write(file, rows.get(CLIENTS), "", rows.get(rows.size() - 1)));
   }
 
   private static Object content(FeedEntry entry) {
