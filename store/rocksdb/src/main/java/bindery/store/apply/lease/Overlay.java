@@ -43,6 +43,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -338,7 +339,7 @@ public final class Overlay {
    * Returns the stored and pending leases and tombstones in a range. It stops reading at the limit.
    */
   SortedSet<LeaseKey> leasesIn(LeaseRange range, int limit) {
-    SortedSet<LeaseKey> found = new TreeSet<>();
+    NavigableSet<LeaseKey> found = new TreeSet<>();
     leasesToWrite.subMap(range.first(), true, range.last(), true).keySet().stream()
         .filter(lease -> lease.prefix().length() == range.first().prefix().length())
         .limit(limit)
