@@ -92,6 +92,15 @@ final class SimulatedFeeder implements ClusterFeed {
     return engine;
   }
 
+  /** Delays all further commits until the outage has ended. */
+  void loseCluster(Duration outage) {
+    lastCommitMillis = time.millis() + outage.toMillis();
+  }
+
+  void openGap() {
+    context.gaps().open("updates were lost");
+  }
+
   boolean hasGap() {
     return context.gaps().currentGap().isPresent();
   }

@@ -29,6 +29,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private static final Duration RETRY_DELAY_MAX = Duration.ofMinutes(2);
   // Kea serves no clients while it reads a page, so scans take at most a fifth of the time.
   static final int PAUSE_FACTOR = 4;
+  private static final Duration COMMIT_ALLOWANCE = Duration.ofSeconds(5);
   private static final long NONE = -1;
 
   private final Scheduler scheduler;
@@ -187,7 +188,12 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       isRunning = false;
       now = scheduler.nanoTime();
       lastAttemptEndNanos = now;
-      minimumPause = Duration.ofNanos(now - startNanos).multipliedBy(PAUSE_FACTOR);
+      // An outage of the cluster prolongs a reconciliation without any load on Kea, and the next
+      // one is then urgent.
+      Duration withoutOutage = reconciler.readTime().multipliedBy(2).plus(COMMIT_ALLOWANCE);
+      minimumPause =
+          Duration.ofNanos(Math.min(now - startNanos, withoutOutage.toNanos()))
+              .multipliedBy(PAUSE_FACTOR);
     }
     switch (outcome) {
       case WHOLE -> {

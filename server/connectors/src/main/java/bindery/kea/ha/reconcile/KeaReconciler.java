@@ -31,6 +31,7 @@ import java.util.Queue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +58,7 @@ public final class KeaReconciler {
   private final UnsyncedServerTracker unsyncedServers;
   private final ObjLongConsumer<Outcome> reporter;
   private long longestLifetimeSeconds;
+  private long readNanos;
 
   // Counted by the feed's thread as the acknowledgements arrive.
   private final AtomicLong updatedLeases = new AtomicLong();
@@ -183,6 +185,7 @@ public final class KeaReconciler {
     List<String> serverSummaries = new ArrayList<>();
     List<String> incompleteReasons = pollResult.incompleteReasons();
     longestLifetimeSeconds = 0;
+    readNanos = 0;
     updatedLeases.set(0);
     unreported.begin(keaNow(), isAfterGap);
     boolean isFinished = false;
@@ -301,7 +304,7 @@ public final class KeaReconciler {
     Map<KeaServer, Long> activeLeases = new HashMap<>();
     boolean isComplete = poll.incompleteReasons().isEmpty();
     long count = 0;
-    for (LeaseVersions versions = scan.next(); versions != null; versions = scan.next()) {
+    for (LeaseVersions versions = readNext(scan); versions != null; versions = readNext(scan)) {
       long now = keaNow();
       versions
           .byServer()
@@ -325,6 +328,18 @@ public final class KeaReconciler {
       }
     }
     return activeLeases;
+  }
+
+  private @Nullable LeaseVersions readNext(LeaseScan scan) throws InterruptedException {
+    long startNanos = context.scheduler().nanoTime();
+    LeaseVersions next = scan.next();
+    readNanos += context.scheduler().nanoTime() - startNanos;
+    return next;
+  }
+
+  /** Returns how long the last reconciliation has spent reading Kea's pages. */
+  Duration readTime() {
+    return Duration.ofNanos(readNanos);
   }
 
   private void feedCopy(
