@@ -271,7 +271,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a resync is on hold because it omitted many leases of its source"
+          summary: "a resync is on hold because it omitted leases that may be in use"
           runbook: docs/monitor.md#binderysweepheld
       # A node rejected an update in the last 10 minutes.
       - alert: BinderyFeedRejects

@@ -357,7 +357,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: warning }
             exp_annotations:
-              summary: "a resync is on hold because it omitted many leases of its source"
+              summary: "a resync is on hold because it omitted leases that may be in use"
               runbook: docs/monitor.md#binderysweepheld
   - name: BinderyFeedRejects
     interval: 1m

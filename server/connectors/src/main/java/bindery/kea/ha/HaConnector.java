@@ -38,6 +38,7 @@ import bindery.kea.link.KeaLinkSync;
 import bindery.kea.link.LinkImporter;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
+import bindery.v1.JobStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
@@ -193,7 +194,11 @@ public final class HaConnector implements AutoCloseable {
     ReconciliationReporter reporter =
         new ReconciliationReporter(
             metrics,
-            () -> SweepCount.await(admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
+            () ->
+                guard.isGuest()
+                    ? Optional.of(JobStatus.getDefaultInstance()) // a guest has no sweep
+                    : SweepCount.await(
+                        admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
     HaEngine engine =
         HaEngine.create(
             options, limits, context, keaClients, feed, admin, reporter::report, linkSync::isDone);

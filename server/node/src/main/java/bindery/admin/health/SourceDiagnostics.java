@@ -151,7 +151,7 @@ public final class SourceDiagnostics {
               .formatted(Plural.of(leases.count(), "lease"), leases.feeder()),
           "the cluster keeps a newer version of leases such as "
               + leases.example()
-              + ", because another feeder or source also reports them, or the server has ended only an older grant");
+              + ", because another feeder or source also reports them");
     }
     if (!activity.isDisconnected(source)) {
       for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {

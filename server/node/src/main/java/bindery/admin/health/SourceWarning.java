@@ -138,7 +138,7 @@ public record SourceWarning(
         Missing.NOTHING,
         "Renew the certificate (docs/reference/secure.md#renew-certificates). This warning ends at the"
             + " feeder's next connection, within 90 minutes"),
-    /** A resync would remove so many leases that it needs an operator's approval. */
+    /** A resync omitted leases whose removal needs an operator's approval. */
     SWEEP_HELD(
         "sweep-held",
         Missing.NOTHING,

@@ -210,7 +210,7 @@ public final class JobDriver {
         hold.map(job -> job.getSweep().getSource())
             .map(
                 source ->
-                    "the sweep of source %s is on hold, because it would remove too many leases; to remove them, run bindery source accept-sweep %s"
+                    "the sweep of source %s is on hold, because it would remove leases that clients may still use; if they do not, run bindery source accept-sweep %s"
                         .formatted(source, source))
             .orElseGet(() -> describe(jobId) + " has finished"));
   }

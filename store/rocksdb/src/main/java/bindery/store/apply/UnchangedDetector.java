@@ -156,9 +156,9 @@ public final class UnchangedDetector {
         if (isComparable(items.get(next))) {
           marked.clear();
           dependsOnHold = false;
-          long before = overlay.modifications() + samples + current.differences();
+          long before = overlay.modifications() + samples + current.modifications();
           ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
-          if (before == overlay.modifications() + samples + current.differences()
+          if (before == overlay.modifications() + samples + current.modifications()
               && !dependsOnHold
               && (outcome == null
                   || (outcome.getOutcome() == ItemResult.Outcome.STALE

@@ -3,11 +3,13 @@ package bindery.store.model;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Guest;
+import bindery.log.v1.GuestOrBuilder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -22,6 +24,9 @@ public final class Guests {
   // Above the number that a takeover needs, and small, because each entry rewrites the row.
   private static final int CLIENTS_MAX = 32;
 
+  // A refused change was a test if none of the owner's clients appears within this time.
+  private static final long TEST_SECONDS = 3_600;
+
   private Guests() {}
 
   /** Returns true if the feeder with this id is a guest of the source. */
@@ -30,6 +35,15 @@ public final class Guests {
       FeederOrBuilder feeder = source.getFeedersOrBuilder(i);
       if (feeder.getId() == feederId) {
         return feeder.hasGuest();
+      }
+    }
+    return false;
+  }
+
+  public static boolean existIn(SourceOrBuilder source) {
+    for (int i = 0; i < source.getFeedersCount(); i++) {
+      if (source.getFeedersOrBuilder(i).hasGuest()) {
+        return true;
       }
     }
     return false;
@@ -49,13 +63,18 @@ public final class Guests {
   }
 
   /**
-   * Notes that a guest has renewed or released a client's stored lease.
+   * Notes that a guest has served a client that has a stored lease.
    *
    * @param writer the id of the feeder that wrote the lease
    * @param isCopy true if the update was read from a listing, which may itself have been copied
    */
   public static void onServed(
-      SourceOrBuilder source, Guest.Builder guest, Duid client, int writer, boolean isCopy) {
+      SourceOrBuilder source,
+      Guest.Builder guest,
+      Duid client,
+      int writer,
+      boolean isCopy,
+      ClusterTime time) {
     CRC32 checksum = new CRC32();
     checksum.update(client.octets().toArray());
     int hash = (int) checksum.getValue();
@@ -65,6 +84,7 @@ public final class Guests {
       if (contains(source, writer)) {
         return;
       }
+      guest.setFirstRefusal(firstRefusal(guest, time.unixSeconds()).orElse(0));
       List<Integer> known = withNewest(guest.getKnownClientsList(), hash);
       guest.clearKnownClients().addAllKnownClients(known);
     }
@@ -75,6 +95,18 @@ public final class Guests {
               grants == guest.getOwnerGrants() ? guest.getMovedClientsList() : List.of(), hash);
       guest.setOwnerGrants(grants).clearMovedClients().addAllMovedClients(moved);
     }
+  }
+
+  /** Notes that a guest's server has ended or reassigned a lease that the cluster keeps. */
+  public static void onRefused(Guest.Builder guest, ClusterTime time) {
+    guest.setFirstRefusal(firstRefusal(guest, time.unixSeconds()).orElse(time.unixSeconds()));
+  }
+
+  /** Returns from when history may lack the changes of a guest's server, in seconds since 1970. */
+  public static OptionalLong firstRefusal(GuestOrBuilder guest, long now) {
+    long first = guest.getFirstRefusal();
+    boolean wasTest = guest.getKnownClientsCount() == 0 && now - first > TEST_SECONDS;
+    return first == 0 || wasTest ? OptionalLong.empty() : OptionalLong.of(first);
   }
 
   private static List<Integer> withNewest(List<Integer> clients, int newest) {

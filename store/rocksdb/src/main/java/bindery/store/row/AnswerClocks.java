@@ -132,9 +132,8 @@ public final class AnswerClocks {
       return new Reading(ahead, Long.MAX_VALUE, sampled);
     }
     // No lease was granted after the last item of the source or its guests. But setting cluster
-    // time back also lowers
-    // that item's stored time, by an amount that is not recorded. If that may have happened since
-    // the last report, only the time of the read limits the grants.
+    // time back also lowers that item's stored time, by an amount that is not recorded. If that may
+    // have happened since the last report, only the time of the read limits the grants.
     long lastItem =
         lastRewind.getAsLong() >= DhcpTime.ofUnixMillis(sampled)
             ? Long.MAX_VALUE

@@ -198,7 +198,9 @@ final class AcceptedLeases {
     everGranted.addAll(granted);
     grants.forEach(
         (key, grant) ->
-            grant.mayBeGone |= rules.keepsHolds() && isOmitted(grant) && isInsideAny(key, granted));
+            grant.mayBeGone |=
+                ((rules.keepsHolds() && isOmitted(grant)) || (grant.isFromGuest && !isGuest))
+                    && isInsideAny(key, granted));
     if (exchange.getOneLeasePerAddress()) {
       grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted, rules));
     }

@@ -240,4 +240,49 @@ final class GuestRulesTest {
         .contains("is a guest");
     assertThat(hosts.store.apply(asGuest).getRefusal().getMessage()).contains("is not a guest");
   }
+
+  @Test
+  void guest_cannotWipeALeaseThatItHasRenewed() {
+    guest.send(put(0, NOW));
+
+    guest.send(at(0, NOW).end(lease(0), EndReason.RELEASED).reasonAssumed());
+
+    assertThat(hosts.served()).contains(0);
+  }
+
+  @Test
+  void ownersClients_countAlsoIfTheGuestGivesThemOtherPrefixes() {
+    guest.send(at(0, NOW).put(lease(1)));
+    guest.send(at(1, NOW).put(lease(7)));
+    guest.send(at(2, GRANTED - 50).put(lease(3)));
+    guest.send(at(TESTER, NOW).put(lease(2)));
+
+    assertThat(moved()).isEqualTo(2);
+  }
+
+  @Test
+  void ownersNewGrant_endsATestPrefixInsideIt() {
+    LeaseKey inner = StoreSamples.prefix("3fff:1:0:510::/60");
+    guest.send(at(TESTER, NOW).put(inner));
+    assertThat(hosts.holds(TESTER, inner)).isTrue();
+
+    owner.send(put(4, NOW + 1));
+
+    assertThat(hosts.holds(TESTER, inner)).isFalse();
+  }
+
+  @Test
+  void refusedChange_isRemembered_unlessItWasATestLongBeforeTheMove() {
+    guest.send(at(TESTER, NOW).put(lease(0)));
+    long refused = ApplyFixture.START + NOW + 10;
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 60))
+        .hasValue(refused);
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
+        .isEmpty();
+
+    guest.send(put(1, NOW));
+
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
+        .hasValue(refused);
+  }
 }

@@ -141,4 +141,26 @@ final class TakeoverRulesTest {
     assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
     assertThat(hosts.onHold()).isOne();
   }
+
+  @Test
+  void earlierClient_getsItsPrefixBack_unlessItsLeaseWasReportedAsEnded() {
+    hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED));
+    hosts.resync(hosts.owner, 2, 3);
+    hosts.owner.send(at(7, NOW).put(lease(0)).put(lease(1)).put(lease(2)));
+
+    hosts.resync(hosts.takeOver(), 0, 1, 2, 3);
+
+    assertThat(hosts.served()).containsExactly(1, 2, 3);
+    assertThat(hosts.holds(7, lease(0))).isTrue();
+  }
+
+  @Test
+  void replayAfterTheClockWasSetBack_endsWithTheLastRow() {
+    hosts.owner.send(BEGIN_SYNC);
+    hosts.owner.send(put(4, NOW));
+
+    hosts.owner.send(at(4, NOW - 20).end(lease(4), EndReason.REMOVED));
+
+    assertThat(hosts.served()).doesNotContain(4);
+  }
 }

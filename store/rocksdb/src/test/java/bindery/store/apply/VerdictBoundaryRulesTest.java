@@ -81,7 +81,6 @@ final class VerdictBoundaryRulesTest {
   @ParameterizedTest
   @CsvSource({"100, true", "101, false"})
   void currentEnd_overrulesOnlyALeaseThatIsLiveByTheServersClock(int valid, boolean stays) {
-    store.replayAt(9); // later levels keep a lease whose older grant has ended
     kea.sendWithClock(at(-200).put(P, valid, valid).item(), NOW - 100);
     kea.send(BEGIN_SYNC);
     kea.send(at(-300).end(P).current());

@@ -1,11 +1,14 @@
 package bindery.store.apply.job;
 
+import bindery.log.v1.FeederOrBuilder;
+import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.LeaseRange;
 import bindery.store.apply.lease.Overlay;
 import bindery.store.apply.source.SweepHolds;
+import bindery.store.model.Guests;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
@@ -14,6 +17,7 @@ import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A renewal is not a later grant. A server may delegate nested prefixes on purpose, and after it
  * has lost them, the outer one may be the first that it reports again.
+ *
+ * <p>A live feeder's new grant also ends the prefixes inside it that a guest of its source gave to
+ * other clients. They would have been refused had they come later.
  *
  * <p>A new grant ends such prefixes in the same write, within the {@link JobLimits}. {@link
  * HoldChecker} finds the rest, and those that were covered before the hold began. Serves one write.
@@ -49,10 +56,15 @@ public final class CoveredPrefixRule {
   }
 
   /** Applies the rule to every prefix that lies inside one granted since the last call. */
-  public void endInsideNewGrants() {
-    for (LeaseKey granted : overlay.takeGrantsDuringHold()) {
+  public void endInsideNewGrants(SourceOrBuilder source, FeederOrBuilder feeder) {
+    Predicate<LeaseRecord> isFromGuest =
+        lease ->
+            feeder.hasCoverage()
+                && lease.onlySource() == source.getId()
+                && Guests.contains(source, lease.feeder());
+    for (LeaseKey granted : overlay.takeNewGrants()) {
       for (int length : overlay.prefixLengths().tailSet(granted.prefix().length() + 1)) {
-        if (!endInside(granted.prefix(), length)) {
+        if (!endInside(granted, length, isFromGuest)) {
           holds.requestChecks();
           return;
         }
@@ -64,8 +76,9 @@ public final class CoveredPrefixRule {
    * Visits the stored prefixes of one length inside another, and returns false at a limit. A length
    * without rows counts against no limit, because replicas may list different unused lengths.
    */
-  private boolean endInside(Ipv6Prefix outer, int length) {
-    try (RowIterator rows = LeaseRange.inside(outer, LeaseKey.Kind.PREFIX, length).rows(reader)) {
+  private boolean endInside(LeaseKey outer, int length, Predicate<LeaseRecord> isFromGuest) {
+    try (RowIterator rows =
+        LeaseRange.inside(outer.prefix(), LeaseKey.Kind.PREFIX, length).rows(reader)) {
       while (rows.next()) {
         LeaseKey inner = Keys.parseLease(rows.key());
         if (reads++ >= limits.reads() || writes >= limits.writes() || overlay.isFull()) {
@@ -73,7 +86,11 @@ public final class CoveredPrefixRule {
         }
         BindingRecord binding = bindingOf(inner);
         if (binding != null) {
-          writes += endIfCovered(binding, binding.indexedLease(inner));
+          LeaseRecord lease = binding.indexedLease(inner);
+          writes +=
+              isFromGuest.test(lease) && isLiveForOtherClient(outer, binding)
+                  ? end(binding, lease)
+                  : endIfCovered(binding, lease);
         }
       }
     }
@@ -87,6 +104,17 @@ public final class CoveredPrefixRule {
         || !isCovered(lease)) {
       return 0;
     }
+    return end(binding, lease);
+  }
+
+  private boolean isLiveForOtherClient(LeaseKey outer, BindingRecord inner) {
+    BindingRecord holder = bindingOf(outer);
+    return holder != null
+        && !holder.client().equals(inner.client())
+        && overlay.clocks().mayBeLive(holder.indexedLease(outer), now);
+  }
+
+  private int end(BindingRecord binding, LeaseRecord lease) {
     // The tombstone gets a sync generation from before the hold, so it does not block the lease if
     // the source reports it again.
     HoldingSource omittedBy = lease.holders().get(0);

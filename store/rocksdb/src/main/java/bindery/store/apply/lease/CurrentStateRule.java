@@ -1,6 +1,7 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.Feeder;
+import bindery.log.v1.Guest;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.ResyncDifferences;
 import bindery.log.v1.Source;
@@ -31,6 +32,7 @@ public final class CurrentStateRule {
   private final SourceOrBuilder source;
   private final Feeder.Builder feeder;
   private final ClusterTime time;
+  private long guestChanges;
 
   /** Creates the rule for one feeder's items. It counts the differences in {@code feeder}. */
   public CurrentStateRule(SourceOrBuilder source, Feeder.Builder feeder, ClusterTime time) {
@@ -57,6 +59,11 @@ public final class CurrentStateRule {
     return feeder;
   }
 
+  Guest.Builder changeGuest() {
+    guestChanges++;
+    return feeder.getGuestBuilder();
+  }
+
   ClusterTime time() {
     return time;
   }
@@ -66,8 +73,9 @@ public final class CurrentStateRule {
         ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
   }
 
-  public long differences() {
-    return feeder.getDifferencesOrBuilder().getCount();
+  /** Returns a number that grows when an exchange changes the feeder's row, even if it has lost. */
+  public long modifications() {
+    return feeder.getDifferencesOrBuilder().getCount() + guestChanges;
   }
 
   /** Returns true if a put or end that has lost by its CLT wins as the server's current state. */

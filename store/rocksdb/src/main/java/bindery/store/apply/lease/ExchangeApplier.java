@@ -1,12 +1,10 @@
 package bindery.store.apply.lease;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.model.Guests;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LevelRules;
@@ -139,37 +137,11 @@ public final class ExchangeApplier {
             : null;
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
     if (rules.acceptsGuests()) {
-      for (LeaseDecision decision : decisions) {
-        recordForTakeover(exchange, decision, current);
-      }
+      decisions.forEach(new TakeoverEvidence(exchange, current, overlay, sizeCheck)::record);
     }
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
     return conflicts == null ? result : conflicts.addConflicts(result, marker);
-  }
-
-  /**
-   * Records which host serves the clients. An update that repeats the stored lease shows nothing.
-   */
-  private static void recordForTakeover(
-      DecodedExchange exchange, LeaseDecision decision, CurrentStateRule current) {
-    if (!decision.applies()) {
-      return;
-    }
-    LeaseCandidate lease = decision.candidate();
-    LeaseRecord stored = lease.existing();
-    Duid client = exchange.client();
-    Feeder.Builder feeder = current.feeder();
-    boolean isGrant = lease.isPut() && (stored == null || exchange.cltt() != stored.cltt());
-    if (feeder.hasCoverage() && (isGrant || decision.verdict() == Verdict.OWNER_FIRST)) {
-      Guests.onOwnerGrant(feeder, exchange.cltt(), current.time());
-    } else if (feeder.hasGuest()
-        && stored != null
-        && client != null
-        && ((isGrant && lease.isHeldBy(client)) || lease.isReleaseBy(client))) {
-      Guests.onServed(
-          current.source(), feeder.getGuestBuilder(), client, stored.feeder(), exchange.copy());
-    }
   }
 
   private ItemResult.@Nullable Builder applyWithoutLeases(

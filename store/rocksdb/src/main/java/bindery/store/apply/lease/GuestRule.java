@@ -1,6 +1,5 @@
 package bindery.store.apply.lease;
 
-import bindery.log.v1.Lease.EndReason;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.row.BindingKey;
@@ -53,8 +52,8 @@ record GuestRule(
 
   private boolean admitsEnd(LeaseCandidate end, LeaseRecord stored) {
     if (stored.feeder() == current.feeder().getId()) {
-      // The guest's clock is unknown, and may be ahead.
-      return end.update().reason() != EndReason.EXPIRED || !isInUse(stored);
+      // The client may have returned to the owner, and the guest's clock may be ahead.
+      return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
     // A journal can have a new grant with the same CLT after the release.
     boolean isLastRow =

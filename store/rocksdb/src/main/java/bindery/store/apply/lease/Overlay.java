@@ -84,7 +84,8 @@ public final class Overlay {
   private final LinkOutliers outliers;
   private final LevelRules rules;
   private final SweepHolds holds;
-  private final List<LeaseKey> grantsDuringHold = new ArrayList<>();
+  private final List<LeaseKey> newGrants = new ArrayList<>();
+  private boolean tracksGrants;
   private @Nullable Settings settings; // read on first use
   private long bytes;
   private long modifications;
@@ -167,13 +168,25 @@ public final class Overlay {
     return holds;
   }
 
-  /** Returns the prefixes that began a new period since the last call, while a sweep is on hold. */
-  public List<LeaseKey> takeGrantsDuringHold() {
-    if (grantsDuringHold.isEmpty()) {
+  RowReader reader() {
+    return reader;
+  }
+
+  /** Sets whether {@link #takeNewGrants} also returns the grants outside a hold. */
+  public void trackGrants(boolean isNeeded) {
+    tracksGrants = isNeeded;
+  }
+
+  /**
+   * Returns the prefixes that began a new period since the last call, during a hold or while
+   * tracked.
+   */
+  public List<LeaseKey> takeNewGrants() {
+    if (newGrants.isEmpty()) {
       return List.of();
     }
-    List<LeaseKey> taken = List.copyOf(grantsDuringHold);
-    grantsDuringHold.clear();
+    List<LeaseKey> taken = List.copyOf(newGrants);
+    newGrants.clear();
     return taken;
   }
 
@@ -383,8 +396,8 @@ public final class Overlay {
     counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
     if (lease.key().kind() == LeaseKey.Kind.PREFIX
         && (previous == null || previous.since() != lease.since())
-        && holds.isAnyMonitored()) {
-      grantsDuringHold.add(lease.key());
+        && (tracksGrants || holds.isAnyMonitored())) {
+      newGrants.add(lease.key());
     }
     if (rules.recordsOutliers() && (previous == null || !previous.hint().equals(lease.hint()))) {
       outliers.track(binding.link(), lease);

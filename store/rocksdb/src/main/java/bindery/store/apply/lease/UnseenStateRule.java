@@ -2,6 +2,8 @@ package bindery.store.apply.lease;
 
 import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
+import bindery.model.Duid;
+import bindery.store.history.ReportedEnds;
 import bindery.store.model.FeederState;
 import bindery.store.model.Guests;
 import bindery.store.row.DecodedExchange;
@@ -36,16 +38,21 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
       }
     }
     for (LeaseRecord stored : lease.rivals()) {
-      if (isOlder(lease, stored) && mayBeUnseen(stored)) {
+      if (isOlder(lease, stored)
+          && (isFromGuest(stored) || (isOnHold(stored) && !restoresLostGrant(lease)))) {
         return true;
       }
     }
     return false;
   }
 
-  /** Returns true for the end of an earlier grant, as when a server has returned to a snapshot. */
+  /**
+   * Returns true for the end of an earlier grant, as when a server has returned to a snapshot. A
+   * resync follows the server, whose clock may have been set back between the rows.
+   */
   boolean endsOlderGrant(LeaseCandidate lease) {
     return overlay.rules().protectsUnseenGrants()
+        && !current.feeder().getSyncOpen()
         && lease.update().operation() == Operation.END
         && lease.existing() != null
         && isOlder(lease, lease.existing());
@@ -72,10 +79,22 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
     return stored > now + CLOCK_ERROR_SECONDS;
   }
 
-  private boolean mayBeUnseen(LeaseRecord stored) {
+  /**
+   * Returns true for a live grant to another client whose end no server has reported. The stored
+   * lease may then be from a copy or an import that never saw this grant.
+   */
+  private boolean restoresLostGrant(LeaseCandidate put) {
+    Duid client = exchange.client();
+    return put.isPut()
+        && client != null
+        && !put.isHeldBy(client)
+        && DhcpTime.end(put.update().granted(), put.update().valid()) > current.serverTime()
+        && !ReportedEnds.mayInclude(overlay.reader(), put.update().key(), client, exchange.cltt());
+  }
+
+  private boolean isOnHold(LeaseRecord stored) {
     int source = current.source().getId();
-    return isFromGuest(stored)
-        || overlay.holds().isOnHold(source, stored)
+    return overlay.holds().isOnHold(source, stored)
         || overlay.holds().precedesTakeover(source, current.feeder(), stored);
   }
 

@@ -14,6 +14,7 @@ import bindery.store.history.CoverageTracker;
 import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.Guests;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.rocks.MetaRowCodec;
@@ -46,6 +47,10 @@ public final class FeederSessions {
   private static final long SILENT_DAYS_MAX = 90;
   private static final long SILENT_MILLIS_MAX = TimeUnit.DAYS.toMillis(SILENT_DAYS_MAX);
   private static final long SILENT_MILLIS_MIN = TimeUnit.HOURS.toMillis(1);
+
+  // A server made a change this long before its update was refused, at most, unless it has a
+  // backlog.
+  private static final long DELIVERY_SECONDS = 5;
 
   private final RowReader reader;
   private final EntryLimits limits;
@@ -179,20 +184,22 @@ public final class FeederSessions {
 
   /**
    * Gives a feeder's name to another host. The former owner has confirmed history while the clients
-   * were already at that host, so the time since its last grant becomes unknown.
+   * were already at that host, so the time since its last grant becomes unknown. So does the time
+   * since a change that the guest could not make.
    */
   private void takeOver(Source.Builder source, Feeder.Builder feeder, String formerGuest) {
-    long unknownFrom = time.unixSeconds();
+    long now = time.unixSeconds();
+    long unknownFrom = feeder.getLastGrant() == 0 ? now : feeder.getLastGrant();
     Feeder.Builder guest = findFeeder(source, formerGuest);
     if (guest != null && guest.hasGuest()) {
-      unknownFrom = guest.getGuest().getSince();
+      if (feeder.getLastGrant() == 0) { // earlier levels did not record it
+        unknownFrom = guest.getGuest().getSince();
+      }
+      long refused = Guests.firstRefusal(guest.getGuest(), now).orElse(Long.MAX_VALUE);
+      unknownFrom = Math.min(unknownFrom, refused - DELIVERY_SECONDS);
       remove(source, guest.build());
     }
-    // Earlier levels did not record the last grant.
-    if (feeder.getLastGrant() != 0) {
-      unknownFrom = feeder.getLastGrant();
-    }
-    gaps.addMissed(source.build(), Math.min(unknownFrom, time.unixSeconds()));
+    gaps.addMissed(source.build(), Math.min(unknownFrom, now));
     // The other guests must not count the clients that they served before this takeover.
     feeder.setGrants(feeder.getGrants() + 1).setTakeoverGeneration(source.getSyncGeneration() + 1);
   }

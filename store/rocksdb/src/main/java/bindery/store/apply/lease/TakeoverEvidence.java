@@ -1,0 +1,76 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Lease;
+import bindery.model.Duid;
+import bindery.store.model.Guests;
+import bindery.store.row.BindingKey;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.LeaseRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Records what one exchange shows about which host serves the clients; see {@link Guests}. An
+ * update that repeats a stored lease shows nothing. Call it before the exchange changes a row.
+ */
+record TakeoverEvidence(
+    DecodedExchange exchange,
+    CurrentStateRule current,
+    Overlay overlay,
+    ExchangeSizeCheck sizeCheck) {
+  void record(LeaseDecision decision) {
+    LeaseCandidate lease = decision.candidate();
+    if (current.feeder().hasGuest()) {
+      recordGuest(decision);
+    } else if (current.feeder().hasCoverage() && decision.applies() && lease.isPut()) {
+      LeaseRecord stored = lease.existing();
+      if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
+        Guests.onOwnerGrant(current.feeder(), exchange.cltt(), current.time());
+      }
+    }
+  }
+
+  private void recordGuest(LeaseDecision decision) {
+    Duid client = exchange.client();
+    LeaseRecord earlier = client == null ? null : earlierLease(decision, client);
+    if (client != null && earlier != null) {
+      Guests.onServed(
+          current.source(),
+          current.changeGuest(),
+          client,
+          earlier.feeder(),
+          exchange.copy(),
+          current.time());
+    }
+    LeaseRecord stored = decision.existing();
+    if (!decision.applies() && stored != null && stored.isLive(current.time().second())) {
+      boolean isEnd = decision.update().operation() == Lease.Operation.END;
+      if (isEnd
+          ? exchange.cltt() >= stored.cltt()
+          : (decision.candidate().isPut() && exchange.cltt() > stored.cltt())) {
+        Guests.onRefused(current.changeGuest(), current.time());
+      }
+    }
+  }
+
+  /**
+   * Returns a lease that the client had before this grant or release; null for any other update.
+   */
+  private @Nullable LeaseRecord earlierLease(LeaseDecision decision, Duid client) {
+    LeaseCandidate lease = decision.candidate();
+    if (!lease.isPut()) {
+      return decision.applies() && lease.isReleaseBy(client) ? lease.existing() : null;
+    }
+    if (lease.existing() != null && lease.isHeldBy(client)) {
+      return exchange.cltt() > lease.existing().cltt() ? lease.existing() : null;
+    }
+    if (!sizeCheck.hasRoom()) {
+      return null;
+    }
+    // A spare without the leases gives each client another prefix, which may even be refused.
+    return overlay.binding(new BindingKey(decision.link(), client)).leases().values().stream()
+        .filter(other -> other.isHeldBy(current.source().getId()) && other.cltt() < exchange.cltt())
+        .filter(other -> !Guests.contains(current.source(), other.feeder()))
+        .findFirst()
+        .orElse(null);
+  }
+}
