@@ -36,7 +36,6 @@ import bindery.store.history.SourceGapLog;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
-import bindery.store.model.Guests;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
 import bindery.store.model.ServerClock;
@@ -301,7 +300,6 @@ final class FeedEntryApplier {
       long sequence) {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
-        part.overlay().trackGrants(Guests.existIn(source));
         long secondsAhead = DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) - time.second();
         if (secondsAhead > 0) {
           source.setAhead(source.getAhead() + 1);
@@ -316,7 +314,7 @@ final class FeedEntryApplier {
                     i,
                     origin(source, feeder, sequence),
                     new CurrentStateRule(source, feeder, time));
-        part.coveredPrefixes().endInsideNewGrants(source, feeder);
+        part.coveredPrefixes().endInsideNewGrants(source);
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
           markFedUnlessSyncing(source);
         }
@@ -367,7 +365,7 @@ final class FeedEntryApplier {
                     origin(source, guest, sequence),
                     new CurrentStateRule(source, guest, time));
         source.setLastGuestExchange(time.unixSeconds());
-        var unused = part.overlay().takeNewGrants(); // they end no prefix on hold
+        var unused = part.overlay().takeGrantsDuringHold(); // they end no prefix on hold
         yield result;
       }
       case UNCHANGED -> resultOf(item.getUnchanged());

@@ -285,4 +285,15 @@ final class GuestRulesTest {
     assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
         .hasValue(refused);
   }
+
+  @Test
+  void ownersRenewalOnAnotherLine_keepsANestedPrefixThatHasMovedToTheGuest() {
+    LeaseKey inner = StoreSamples.prefix("3fff:1:0:110::/60");
+    owner.send(at(7, GRANTED).put(inner, 1_000, 1_000));
+    guest.send(at(7, NOW).put(inner));
+
+    owner.send(put(0, NOW + 1).line("port2", "fe80::2"));
+
+    assertThat(hosts.holds(7, inner)).isTrue();
+  }
 }

@@ -1,6 +1,5 @@
 package bindery.store.apply.job;
 
-import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
@@ -17,7 +16,6 @@ import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,27 +54,40 @@ public final class CoveredPrefixRule {
   }
 
   /** Applies the rule to every prefix that lies inside one granted since the last call. */
-  public void endInsideNewGrants(SourceOrBuilder source, FeederOrBuilder feeder) {
-    Predicate<LeaseRecord> isFromGuest =
-        lease ->
-            feeder.hasCoverage()
-                && lease.onlySource() == source.getId()
-                && Guests.contains(source, lease.feeder());
-    for (LeaseKey granted : overlay.takeNewGrants()) {
-      for (int length : overlay.prefixLengths().tailSet(granted.prefix().length() + 1)) {
-        if (!endInside(granted, length, isFromGuest)) {
-          holds.requestChecks();
-          return;
-        }
+  public void endInsideNewGrants(SourceOrBuilder source) {
+    for (LeaseKey granted : overlay.takeGrantsBesideGuest()) {
+      var unused =
+          visitInside(
+              granted,
+              (binding, lease) ->
+                  lease.onlySource() == source.getId()
+                          && Guests.contains(source, lease.feeder())
+                          && isLiveForOtherClient(granted, binding)
+                      ? end(binding, lease)
+                      : 0);
+    }
+    for (LeaseKey granted : overlay.takeGrantsDuringHold()) {
+      if (!visitInside(granted, this::endIfCovered)) {
+        holds.requestChecks();
+        return;
       }
     }
+  }
+
+  private boolean visitInside(LeaseKey outer, JobScan.LeaseVisitor visitor) {
+    for (int length : overlay.prefixLengths().tailSet(outer.prefix().length() + 1)) {
+      if (!visitInside(outer, length, visitor)) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
    * Visits the stored prefixes of one length inside another, and returns false at a limit. A length
    * without rows counts against no limit, because replicas may list different unused lengths.
    */
-  private boolean endInside(LeaseKey outer, int length, Predicate<LeaseRecord> isFromGuest) {
+  private boolean visitInside(LeaseKey outer, int length, JobScan.LeaseVisitor visitor) {
     try (RowIterator rows =
         LeaseRange.inside(outer.prefix(), LeaseKey.Kind.PREFIX, length).rows(reader)) {
       while (rows.next()) {
@@ -86,11 +97,7 @@ public final class CoveredPrefixRule {
         }
         BindingRecord binding = bindingOf(inner);
         if (binding != null) {
-          LeaseRecord lease = binding.indexedLease(inner);
-          writes +=
-              isFromGuest.test(lease) && isLiveForOtherClient(outer, binding)
-                  ? end(binding, lease)
-                  : endIfCovered(binding, lease);
+          writes += visitor.visit(binding, binding.indexedLease(inner));
         }
       }
     }

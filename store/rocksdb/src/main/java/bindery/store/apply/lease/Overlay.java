@@ -84,8 +84,8 @@ public final class Overlay {
   private final LinkOutliers outliers;
   private final LevelRules rules;
   private final SweepHolds holds;
-  private final List<LeaseKey> newGrants = new ArrayList<>();
-  private boolean tracksGrants;
+  private final List<LeaseKey> grantsDuringHold = new ArrayList<>();
+  private final List<LeaseKey> grantsBesideGuest = new ArrayList<>();
   private @Nullable Settings settings; // read on first use
   private long bytes;
   private long modifications;
@@ -172,21 +172,29 @@ public final class Overlay {
     return reader;
   }
 
-  /** Sets whether {@link #takeNewGrants} also returns the grants outside a hold. */
-  public void trackGrants(boolean isNeeded) {
-    tracksGrants = isNeeded;
+  /** Returns the prefixes that began a new period since the last call, while a sweep is on hold. */
+  public List<LeaseKey> takeGrantsDuringHold() {
+    return take(grantsDuringHold);
+  }
+
+  void addGrantBesideGuest(LeaseKey prefix) {
+    grantsBesideGuest.add(prefix);
   }
 
   /**
-   * Returns the prefixes that began a new period since the last call, during a hold or while
-   * tracked.
+   * Returns the prefixes that a live feeder beside a guest has given to new holders since the last
+   * call.
    */
-  public List<LeaseKey> takeNewGrants() {
-    if (newGrants.isEmpty()) {
+  public List<LeaseKey> takeGrantsBesideGuest() {
+    return take(grantsBesideGuest);
+  }
+
+  private static List<LeaseKey> take(List<LeaseKey> grants) {
+    if (grants.isEmpty()) {
       return List.of();
     }
-    List<LeaseKey> taken = List.copyOf(newGrants);
-    newGrants.clear();
+    List<LeaseKey> taken = List.copyOf(grants);
+    grants.clear();
     return taken;
   }
 
@@ -396,8 +404,8 @@ public final class Overlay {
     counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
     if (lease.key().kind() == LeaseKey.Kind.PREFIX
         && (previous == null || previous.since() != lease.since())
-        && (tracksGrants || holds.isAnyMonitored())) {
-      newGrants.add(lease.key());
+        && holds.isAnyMonitored()) {
+      grantsDuringHold.add(lease.key());
     }
     if (rules.recordsOutliers() && (previous == null || !previous.hint().equals(lease.hint()))) {
       outliers.track(binding.link(), lease);

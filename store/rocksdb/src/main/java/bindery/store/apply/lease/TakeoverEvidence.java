@@ -2,6 +2,7 @@ package bindery.store.apply.lease;
 
 import bindery.log.v1.Lease;
 import bindery.model.Duid;
+import bindery.model.LeaseKey;
 import bindery.store.model.Guests;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
@@ -25,6 +26,13 @@ record TakeoverEvidence(
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
         Guests.onOwnerGrant(current.feeder(), exchange.cltt(), current.time());
+      }
+      boolean isRenewal =
+          stored != null && lease.isHeldBy(exchange.client()) && stored.isLive(exchange.cltt());
+      if (!isRenewal
+          && lease.update().key().kind() == LeaseKey.Kind.PREFIX
+          && Guests.existIn(current.source())) {
+        overlay.addGrantBesideGuest(lease.update().key());
       }
     }
   }
