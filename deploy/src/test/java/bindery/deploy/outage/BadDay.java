@@ -22,14 +22,21 @@ record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> 
   /** The name of the day on which only the feeder fails, for longer than a lease lasts. */
   static final String FEEDER_STOPPED = "feeder-stopped";
 
+  /** Whether days skip the backup, and run as few nodes as they can, to save CPU time. */
+  static final boolean IS_QUICK = Boolean.getBoolean("fault.quick");
+
   // Five and the number of setups have no common divisor, so 20 consecutive days have each pair.
-  private static final List<BadDayEvent> FIRST_EVENTS =
+  private static final List<List<BadDayEvent>> OPENINGS =
       List.of(
-          BadDayEvent.FEEDER_OUTLIVES_KEA,
-          BadDayEvent.MOVE_AFTER_LONG_OVERLAP,
-          BadDayEvent.COPY_WAITS_DURING_REBOOT,
-          BadDayEvent.IMPORT,
-          BadDayEvent.LONG_FEEDER_OUTAGE);
+          List.of(BadDayEvent.FEEDER_OUTLIVES_KEA),
+          List.of(BadDayEvent.MOVE_AFTER_LONG_OVERLAP),
+          List.of(BadDayEvent.LOAD_TEST_ON_COPY, BadDayEvent.COPY_WAITS_DURING_REBOOT),
+          List.of(BadDayEvent.IMPORT, BadDayEvent.SPARE_WITH_OLDER_FILE),
+          List.of(BadDayEvent.LONG_FEEDER_OUTAGE, BadDayEvent.MOVE_BY_ROUTERS));
+
+  // Less than half of the shortest lifetime, so that a renewal has a later CLT on either host.
+  private static final List<Duration> SECOND_CLOCK_ERRORS =
+      List.of(Duration.ZERO, Duration.ofMinutes(3), Duration.ofMinutes(-3));
 
   /** The optional parts of a deployment. About half of the generated days have each. */
   enum Feature {
@@ -88,18 +95,17 @@ record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> 
     // Unlike Random, this gives unrelated first values for consecutive seeds.
     SplittableRandom random = new SplittableRandom(seed);
     Setup setup = Setup.values()[Math.floorMod(seed, Setup.values().length)];
-    List<BadDayEvent> events = new ArrayList<>();
-    BadDayEvent first = FIRST_EVENTS.get(Math.floorMod(seed, FIRST_EVENTS.size()));
-    if (first.appliesTo(setup)) {
-      events.add(first);
-      if (first.movesKea() && random.nextInt(3) == 0) {
-        events.add(BadDayEvent.MOVE_BACK);
-      }
+    List<BadDayEvent> events = new ArrayList<>(OPENINGS.get(Math.floorMod(seed, OPENINGS.size())));
+    events.removeIf(event -> !event.appliesTo(setup));
+    int count = Math.max(random.nextInt(2, 4), events.size() + 1);
+    if (events.stream().anyMatch(BadDayEvent::movesKea) && random.nextInt(3) == 0) {
+      events.add(BadDayEvent.MOVE_BACK);
     }
-    for (int left = random.nextInt(2, 4) - events.size(); left > 0; left--) {
+    for (int left = count - events.size(); left > 0; left--) {
       List<BadDayEvent> possible =
           Stream.of(BadDayEvent.values())
-              .filter(event -> !FIRST_EVENTS.contains(event) && event != BadDayEvent.MOVE_BACK)
+              .filter(event -> OPENINGS.stream().noneMatch(opening -> opening.contains(event)))
+              .filter(event -> event != BadDayEvent.MOVE_BACK)
               .filter(event -> event.appliesTo(setup) && events.stream().allMatch(event::canFollow))
               .toList();
       if (!possible.isEmpty()) {
@@ -108,19 +114,41 @@ record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> 
     }
     List<Feature> features =
         Stream.of(Feature.values())
-            .filter(feature -> random.nextBoolean() || isNeeded(feature, first))
+            .filter(feature -> random.nextBoolean() || isNeeded(feature, events))
             .toList();
     return new BadDay(seed, setup, features, List.copyOf(events));
   }
 
-  // The day FEEDER_STOPPED already has this outage with equal lifetimes.
-  private static boolean isNeeded(Feature feature, BadDayEvent first) {
-    return feature == Feature.MIXED_LIFETIMES && first == BadDayEvent.LONG_FEEDER_OUTAGE;
+  private static boolean isNeeded(Feature feature, List<BadDayEvent> events) {
+    return switch (feature) {
+      // The day FEEDER_STOPPED already has this outage with equal lifetimes.
+      case MIXED_LIFETIMES -> events.contains(BadDayEvent.LONG_FEEDER_OUTAGE);
+      case RUNNING_ROUTER -> events.stream().anyMatch(BadDayEvent::hasConflictingGrants);
+      default -> false;
+    };
+  }
+
+  /**
+   * Returns how far the clock of a single server's second host is ahead. The setups of an opening
+   * have different errors, which rotate every 20 seeds.
+   */
+  Duration secondClockError() {
+    long round = seed / ((long) OPENINGS.size() * Setup.values().length);
+    long turn = seed % Setup.values().length + seed % OPENINGS.size() + round;
+    return events.stream().anyMatch(BadDayEvent::hasConflictingGrants)
+        ? SECOND_CLOCK_ERRORS.get(Math.floorMod(turn, SECOND_CLOCK_ERRORS.size()))
+        : Duration.ZERO;
   }
 
   /** Returns the number of hosts on which Kea runs at some time of the day. */
   int hostCount() {
     return events.stream().anyMatch(BadDayEvent::needsSpareHost) ? 2 : setup.serverCount();
+  }
+
+  boolean hasSingleNode() {
+    return IS_QUICK
+        && !events.contains(BadDayEvent.LEADER_LOSES_POWER)
+        && !events.contains(BadDayEvent.ONLY_ONE_NODE_RETURNS);
   }
 
   /** Returns the shortest valid lifetime that customers get. */
@@ -134,6 +162,8 @@ record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> 
 
   @Override
   public String toString() {
-    return "%s with %s: %s".formatted(setup, features, events);
+    long minutes = secondClockError().toMinutes();
+    return "%s with %s: %s".formatted(setup, features, events)
+        + (minutes == 0 ? "" : ", second clock %+d min".formatted(minutes));
   }
 }

@@ -12,6 +12,7 @@ import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.Router;
 import bindery.deploy.testbed.router.SocketRequestor;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs the three nodes of a {@link BadDay}. They share one wall clock, because they would outvote a
+ * Runs the nodes of a {@link BadDay}. They share one wall clock, because they would outvote a
  * single wrong one.
  */
 final class BadDayCluster {
@@ -40,7 +41,8 @@ final class BadDayCluster {
     program = testbed.program();
     directory = testbed.directory();
     clock = time.newClock(directory.resolve("node-clock"));
-    cluster = testbed.addStandardCluster().setEnvironment(clock.environment());
+    cluster = day.hasSingleNode() ? addSingleNode(testbed) : testbed.addStandardCluster();
+    cluster.setEnvironment(clock.environment());
     nodes = cluster.nodes();
     KeaHostNamespaces.exposeApi(cluster);
     if (day.has(BadDay.Feature.STALE_READS)) {
@@ -49,6 +51,15 @@ final class BadDayCluster {
     if (day.has(BadDay.Feature.HAPROXY)) {
       Haproxy.allowAt(cluster);
     }
+  }
+
+  private static Cluster addSingleNode(Testbed testbed) {
+    return testbed
+        .addCluster(1)
+        .useSmallStores()
+        .set("insecure", true)
+        .set("leasequery.max-connections", 100)
+        .set("leasequery.max-connections-per-requestor", 100);
   }
 
   List<Node> nodes() {
@@ -128,6 +139,23 @@ final class BadDayCluster {
   /** Checks that a backup of the present state can be verified and restored. */
   void checkBackup() throws IOException, InterruptedException {
     BackupCheck.run(program, directory, runningNodes().get(0).apiAddress());
+  }
+
+  /** Returns the feeders of the only source. */
+  List<String> feederNames() throws IOException {
+    String server = runningNodes().get(0).apiAddress();
+    String json = program.runSuccessfully("source", "list", "-o", "json", "--server", server).out();
+    return new ObjectMapper().readTree(json).required("feeders").findValuesAsText("name");
+  }
+
+  /** Removes the other feeders of the only source, which must have stopped. */
+  void removeFeedersExcept(List<String> kept) throws IOException {
+    String server = runningNodes().get(0).apiAddress();
+    for (String feeder : feederNames()) {
+      if (!kept.contains(feeder)) {
+        run("source", "remove-feeder", BadDayKeaHost.SOURCE, feeder, "--server", server);
+      }
+    }
   }
 
   void saveSnapshot() {

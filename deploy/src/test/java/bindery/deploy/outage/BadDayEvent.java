@@ -64,6 +64,23 @@ enum BadDayEvent {
    */
   COPY_WAITS_DURING_REBOOT,
   /**
+   * A copy of Kea's host serves many test clients, while production is quiet for a minute. Some get
+   * a prefix that equals, contains or lies inside that of a present or later customer. Then both
+   * hosts serve. The operator stops the copy, removes its feeder, and resyncs production.
+   */
+  LOAD_TEST_ON_COPY,
+  /**
+   * Kea's host loses power, and a running spare takes over with a file that is some minutes old. It
+   * grants two prefixes again that its file lacks, one as part of a larger prefix.
+   */
+  SPARE_WITH_OLDER_FILE,
+  /**
+   * One router moves to a new host, which has an older file and grants two prefixes again. The old
+   * host is quiet for a minute, and then serves the other router. Finally that router moves too,
+   * the old host stops, and the operator reloads the new feeder.
+   */
+  MOVE_BY_ROUTERS,
+  /**
    * The operator imports Kea's current lease file while the feeders run. A {@code kea-csv} feeder
    * has been reading an outdated file, because Kea's file has a new name. The operator restarts
    * that feeder after the import has been judged.
@@ -94,12 +111,18 @@ enum BadDayEvent {
         };
   }
 
+  /** Returns true if Kea moves to another host with all its leases. */
   boolean movesKea() {
     return this == FEEDER_OUTLIVES_KEA || this == MOVE_AFTER_LONG_OVERLAP || this == MOVE_BACK;
   }
 
   boolean needsSpareHost() {
-    return movesKea() || this == COPY_WAITS_DURING_REBOOT;
+    return movesKea() || hasConflictingGrants() || this == COPY_WAITS_DURING_REBOOT;
+  }
+
+  /** Returns true if two hosts grant overlapping prefixes to different clients. */
+  boolean hasConflictingGrants() {
+    return this == LOAD_TEST_ON_COPY || this == SPARE_WITH_OLDER_FILE || this == MOVE_BY_ROUTERS;
   }
 
   private boolean setsKeaClock() {

@@ -18,6 +18,7 @@ final class BadDayKeaConfig {
   static final Duration SHORT_LIFETIME = Duration.ofMinutes(10);
   static final int INITIAL_PREFIX_LENGTH = 56;
   static final int CHANGED_PREFIX_LENGTH = 52;
+  static final int INNER_PREFIX_LENGTH = 60;
 
   /** The id of a further subnet of port 1, in which the router has no address. */
   static final int OVERFLOW_SUBNET = 3;
@@ -38,8 +39,12 @@ final class BadDayKeaConfig {
     arePortsShared = false;
   }
 
-  void changePrefixLength() {
-    prefixLength = CHANGED_PREFIX_LENGTH;
+  int prefixLength() {
+    return prefixLength;
+  }
+
+  void setPrefixLength(int length) {
+    prefixLength = length;
   }
 
   void renameLeaseFile() {

@@ -24,10 +24,12 @@ import java.util.regex.Pattern;
  * wall clock.
  */
 final class BadDayKeaHost {
+  static final String SOURCE = "kea";
+
+  private static final String NAME_IN_USE = "event=feeder_name_in_use";
   private static final Pattern RESYNC_ENDED = Pattern.compile("resynced|event=kea_reconciled");
-  private static final Pattern WAITS_OR_FEEDS =
-      Pattern.compile("event=feeder_name_in_use|" + RESYNC_ENDED.pattern());
-  private static final String SOURCE = "kea";
+  private static final Pattern STARTED =
+      Pattern.compile(NAME_IN_USE + "|" + RESYNC_ENDED.pattern());
   private static final Duration IMPORT_TIMEOUT = Duration.ofMinutes(2);
 
   private final Testbed testbed;
@@ -38,6 +40,8 @@ final class BadDayKeaHost {
   private final KeaServer kea;
   private final List<RestartableProcess> feeders = new ArrayList<>();
   private final BadDayKeaConfig config;
+  // Where the log of the first feeder's current process begins.
+  private int logStart;
   private boolean areFeedersStarted;
   private boolean isFeedersFileOutdated;
 
@@ -82,10 +86,16 @@ final class BadDayKeaHost {
         .until(() -> kea.command("ha-heartbeat").at("/arguments/state").asText(), state::equals);
   }
 
-  /** Makes a running Kea reclaim its expired leases, unless its clock is wrong. */
   void reclaimLeases() throws IOException {
-    if (isKeaRunning() && clock.isRight()) {
-      kea.execute("leases-reclaim", "{ \"remove\": false }");
+    kea.execute("leases-reclaim", "{ \"remove\": false }");
+  }
+
+  /** Makes the running Kea delegate prefixes of this length. It keeps its leases. */
+  void reloadWithPrefixLength(int length) throws IOException {
+    config.setPrefixLength(length);
+    kea.reload(config.build(BadDay.PORTS));
+    if (setup.usesHaHook()) {
+      awaitHaState("passive-backup");
     }
   }
 
@@ -176,6 +186,7 @@ final class BadDayKeaHost {
   void replaceFeeders(String source) throws IOException {
     killFeeders();
     feeders.clear();
+    logStart = 0;
     addFeeder(source, setup.usesHaHook());
   }
 
@@ -184,20 +195,30 @@ final class BadDayKeaHost {
     areFeedersStarted = true;
   }
 
-  /** Starts each stopped feeder, and waits until it has resynced or waits for its name. */
+  /** Starts each stopped feeder, and waits until it has resynced or found its name in use. */
   void startFeedersBesideAnotherHost() {
     for (RestartableProcess feeder : feeders) {
       if (!feeder.isAlive()) {
         int logLength = feeder.log().length();
         feeder.start();
-        awaitLog(feeder, "the start", WAITS_OR_FEEDS, logLength);
+        awaitLog(feeder, "the start", STARTED, logLength);
       }
     }
     areFeedersStarted = true;
   }
 
+  /** Returns true if the feeder found its name free, or has taken it over and resynced. */
+  boolean ownsFeederName() {
+    feeders.get(0).requireAlive();
+    String log = feeders.get(0).log().substring(logStart);
+    int inUse = log.lastIndexOf(NAME_IN_USE);
+    int takeover = log.lastIndexOf("event=feeder_takes_over");
+    return inUse < 0 || (takeover > inUse && RESYNC_ENDED.matcher(log).find(takeover));
+  }
+
   void killFeeders() {
     feeders.forEach(RestartableProcess::kill);
+    logStart = feeders.get(0).log().length();
     areFeedersStarted = false;
     isFeedersFileOutdated = false;
   }

@@ -1,7 +1,9 @@
 package bindery.deploy.outage;
 
+import static bindery.deploy.outage.BadDayTraffic.STEP;
 import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.Testbed;
@@ -16,7 +18,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.awaitility.core.ConditionFactory;
 
 /**
@@ -24,8 +25,11 @@ import org.awaitility.core.ConditionFactory;
  * repaired. The day ends with a backup and its restore.
  */
 final class BadDayRun {
-  /** Time skips in steps that are too small for the cluster to take them for an outage. */
-  static final Duration STEP = Duration.ofSeconds(30);
+  /**
+   * In real time. A second feeder takes over 5 s after the other has stopped, and a running one
+   * notices an import within a few seconds.
+   */
+  static final Duration FEEDER_REACTION_TIME = Duration.ofSeconds(12);
 
   // Longer than the time for which the cluster trusts a clock report.
   private static final Duration BETWEEN_EVENTS = Duration.ofMinutes(2);
@@ -37,15 +41,9 @@ final class BadDayRun {
   private static final Duration WAIT_TIMEOUT = Duration.ofMinutes(2);
   // In real time. A node saves its commit index every second.
   private static final Duration COMMIT_INDEX_DELAY = Duration.ofSeconds(2);
-  // In real time. A feeder that waits takes over 5 s after the other has stopped, and a running
-  // one notices an import within a few seconds.
-  private static final Duration FEEDER_REACTION_TIME = Duration.ofSeconds(12);
-  // In real time, because a feeder measures its wait of one minute with the monotonic clock.
-  private static final Duration LONG_OVERLAP = Duration.ofSeconds(65);
   // Longer than half of a lifetime, so that leases of renewing customers expire in the cluster.
   private static final Duration ON_OUTDATED_FILE = Duration.ofMinutes(20);
   private static final long DAY_TIMEOUT_MINUTES = 15;
-  private static final int NEW_CUSTOMERS_PER_STEP = 2;
   private static final int EARLY_CUSTOMERS = 10;
 
   private final long startNanos = System.nanoTime();
@@ -57,7 +55,8 @@ final class BadDayRun {
   private final BadDayCustomers customers;
   private final RouteOracle oracle;
   private final RouteJudge judge;
-  private final BadDaySpareHost spare;
+  private final BadDayTraffic traffic;
+  private final BadDayTwoHosts twoHosts;
 
   private BadDayRun(BadDay day, Testbed testbed) throws IOException {
     this.day = day;
@@ -71,15 +70,19 @@ final class BadDayRun {
     customers = new BadDayCustomers(time, day);
     oracle = new RouteOracle(day, time, customers, cluster, hosts);
     judge = new RouteJudge(testbed, cluster, oracle);
-    spare = new BadDaySpareHost(testbed, day, time, customers);
+    traffic = new BadDayTraffic(time, cluster, customers, hosts, judge);
+    twoHosts = new BadDayTwoHosts(testbed, day, traffic, oracle);
   }
 
   /** Runs a day in a new process, and prints its result. */
   static void launch(String name, Path directory) throws Exception {
     System.out.println("day " + name + ": " + BadDay.named(name));
     String result =
-        "FAILED; logs: %s; replay: deploy/fault days %s"
-            .formatted(directory, name.matches("\\d+") ? "1 " + name : name);
+        "FAILED; logs: %s; replay: %sdeploy/fault days %s"
+            .formatted(
+                directory,
+                BadDay.IS_QUICK ? "QUICK=true " : "",
+                name.matches("\\d+") ? "1 " + name : name);
     try {
       Testbed.run(
           directory,
@@ -107,7 +110,7 @@ final class BadDayRun {
   private void run() throws IOException, InterruptedException {
     // Kea first runs alone, so that it has leases of every age.
     startKeaServers();
-    pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
+    traffic.pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
     cluster.startAll();
     hosts.forEach(BadDayKeaHost::resync);
     judge.awaitDelivery();
@@ -120,7 +123,7 @@ final class BadDayRun {
     for (BadDayEvent event : day.events()) {
       log(event.toString());
       play(event);
-      pass(BETWEEN_EVENTS);
+      traffic.pass(BETWEEN_EVENTS);
       judge.judgeRunningRouter();
     }
     // Only after this wait could HAProxy turn to Kea too early.
@@ -136,9 +139,14 @@ final class BadDayRun {
     repair();
     log("routers boot: " + expectation() + ", " + oracle.ended().size() + " ended");
     judge.judgeAfterRepair();
-    log("backup");
-    cluster.checkBackup();
-    log("done");
+    if (!BadDay.IS_QUICK) {
+      log("backup");
+      cluster.checkBackup();
+    }
+    log("routes: " + judge.counter());
+    assertThat(judge.counter().hasFaults())
+        .withFailMessage("routes: %s", judge.counter())
+        .isFalse();
   }
 
   private void play(BadDayEvent event) throws IOException, InterruptedException {
@@ -201,51 +209,29 @@ final class BadDayRun {
       }
       case FEEDER_OUTLIVES_KEA -> {
         primary().killKea();
-        moveKea();
+        twoHosts.moveKea();
       }
       case MOVE_AFTER_LONG_OVERLAP -> {
-        passLongOverlap();
+        twoHosts.passLongOverlap();
         primary().powerOff();
-        moveKea();
+        twoHosts.moveKea();
       }
       case MOVE_BACK -> {
         primary().powerOff();
-        moveKea();
+        twoHosts.moveKea();
       }
-      case COPY_WAITS_DURING_REBOOT -> rebootBesideCopy();
+      case COPY_WAITS_DURING_REBOOT -> twoHosts.rebootBesideCopy();
+      case LOAD_TEST_ON_COPY -> twoHosts.runLoadTestOnCopy();
+      case SPARE_WITH_OLDER_FILE -> twoHosts.failOverToOlderFile();
+      case MOVE_BY_ROUTERS -> twoHosts.moveByRouters();
       case IMPORT -> importLeaseFile();
     }
-  }
-
-  private void moveKea() throws IOException {
-    pass(STEP); // no server runs, so the grants of the two hosts are not in the same second
-    hosts.set(0, spare.replace(primary()));
-    judge.redirectProxy(primary());
-    judge.awaitDelivery();
-  }
-
-  // The original keeps serving, so it has leases that the copy lacks.
-  private void passLongOverlap() throws IOException {
-    spare.bootAsCopyOf(primary());
-    pass(BETWEEN_EVENTS);
-    judge.judgeAnswersStayComplete("while both hosts run", LONG_OVERLAP.minus(spare.uptime()));
-    pass(STEP);
-  }
-
-  private void rebootBesideCopy() throws IOException {
-    passLongOverlap();
-    spare.serveTestClients();
-    primary().powerOff();
-    spare.serveTestClients();
-    judge.judgeAnswersStayComplete("while only the copy runs", FEEDER_REACTION_TIME);
-    primary().startKea();
-    primary().startFeeders();
   }
 
   private void importLeaseFile() throws IOException {
     if (!day.setup().usesHaHook()) {
       primary().renameLeaseFile();
-      pass(ON_OUTDATED_FILE);
+      traffic.pass(ON_OUTDATED_FILE);
     }
     primary().importLeaseFile();
     judge.judgeAnswersStayComplete("after the import", FEEDER_REACTION_TIME);
@@ -258,7 +244,7 @@ final class BadDayRun {
   private void passOutage() throws IOException {
     cluster.killAll();
     judge.judgeFallbackToKea();
-    pass(OUTAGE);
+    traffic.pass(OUTAGE);
   }
 
   private void passLongFeederOutage() throws IOException, InterruptedException {
@@ -266,7 +252,7 @@ final class BadDayRun {
     cluster.awaitSourcesDisconnected();
     while (oracle.unfedSeconds() < day.shortestLifetime().plus(OUTAGE).toSeconds()) {
       judge.judgeWithoutFeeders();
-      pass(Duration.ofMinutes(1));
+      traffic.pass(Duration.ofMinutes(1));
     }
     hosts.forEach(BadDayKeaHost::startFeeders);
     judge.awaitDelivery();
@@ -276,7 +262,7 @@ final class BadDayRun {
     Node survivor = cluster.runningNodes().get(0);
     waitFor("the stored grants to age").during(COMMIT_INDEX_DELAY).until(cluster::hasQuorum);
     oracle.recordCommitIndexSaved();
-    pass(STEP);
+    traffic.pass(STEP);
     passOutage();
     cluster.start(survivor);
   }
@@ -296,7 +282,7 @@ final class BadDayRun {
   private void loseLeaseFile() throws IOException {
     primary().powerOff();
     primary().deleteLeaseFile();
-    oracle.recordLostLeaseFile();
+    oracle.recordLostByServer(customers.grants());
     primary().startKea();
     customers.add(primary());
     primary().resync();
@@ -307,7 +293,7 @@ final class BadDayRun {
     hosts.forEach(BadDayKeaHost::powerOff);
     for (BadDayKeaHost host : hosts) {
       host.deleteLeaseFile();
-      host.config().changePrefixLength();
+      host.config().setPrefixLength(BadDayKeaConfig.CHANGED_PREFIX_LENGTH);
     }
     time.skip(STEP);
     startKeaServers();
@@ -324,7 +310,7 @@ final class BadDayRun {
   private void restore() throws IOException {
     cluster.saveSnapshot();
     oracle.recordSnapshot();
-    pass(STEP);
+    traffic.pass(STEP);
     passOutage();
     cluster.restoreSnapshot();
     oracle.recordRestore();
@@ -338,7 +324,7 @@ final class BadDayRun {
     cluster.startAll();
     startKeaServers();
     hosts.forEach(BadDayKeaHost::startFeeders);
-    pass(STEP);
+    traffic.pass(STEP);
   }
 
   private void startKeaServers() throws IOException {
@@ -354,27 +340,6 @@ final class BadDayRun {
     if (hosts.size() > 1) {
       hosts.forEach(host -> host.awaitHaState("hot-standby"));
     }
-  }
-
-  /** Lets time pass, in which customers arrive and renew if a Kea server runs. */
-  private void pass(Duration duration) throws IOException {
-    Optional<BadDayKeaHost> server = hosts.stream().filter(BadDayKeaHost::isKeaRunning).findFirst();
-    for (long step = duration.dividedBy(STEP); step > 0; step--) {
-      time.skip(STEP);
-      if (cluster.hasQuorum()) {
-        cluster.awaitClusterTime();
-      }
-      if (server.isPresent()) {
-        customers.renewDue(server.get());
-        for (int count = 0; count < NEW_CUSTOMERS_PER_STEP; count++) {
-          customers.add(server.get());
-        }
-      }
-    }
-    for (BadDayKeaHost host : hosts) {
-      host.reclaimLeases();
-    }
-    judge.awaitDelivery();
   }
 
   private String expectation() {

@@ -37,6 +37,9 @@ final class BadDayTest {
               BadDayEvent.FEEDER_OUTLIVES_KEA,
               BadDayEvent.MOVE_AFTER_LONG_OVERLAP,
               BadDayEvent.COPY_WAITS_DURING_REBOOT,
+              BadDayEvent.LOAD_TEST_ON_COPY,
+              BadDayEvent.SPARE_WITH_OLDER_FILE,
+              BadDayEvent.MOVE_BY_ROUTERS,
               BadDayEvent.IMPORT)) {
         assertThat(days)
             .filteredOn(day -> day.events().contains(event))
@@ -47,6 +50,20 @@ final class BadDayTest {
           .filteredOn(day -> day.has(BadDay.Feature.MIXED_LIFETIMES))
           .filteredOn(day -> day.events().contains(BadDayEvent.LONG_FEEDER_OUTAGE))
           .hasSizeGreaterThanOrEqualTo(3);
+    }
+  }
+
+  @Test
+  void generate_with60Seeds_hasEachConflictWithEachFeederAndClock() {
+    List<BadDay> days = LongStream.range(0, 60).mapToObj(BadDay::generate).toList();
+
+    for (BadDayEvent event :
+        Stream.of(BadDayEvent.values()).filter(BadDayEvent::hasConflictingGrants).toList()) {
+      assertThat(days)
+          .filteredOn(day -> day.events().contains(event))
+          .extracting(BadDay::setup, BadDay::secondClockError)
+          .hasSize(9)
+          .doesNotHaveDuplicates();
     }
   }
 

@@ -1,61 +1,60 @@
 package bindery.deploy.outage;
 
 import bindery.deploy.outage.BadDayCustomers.Grant;
+import bindery.deploy.outage.RouteFault.Kind;
+import bindery.deploy.testbed.router.ParsedClientData;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.stream.Stream;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
- * Describes how a routing table or an answer differs from what it must contain. Each method returns
- * one line for each kind of fault.
+ * Finds how a routing table or an answer differs from what it must contain.
  *
  * @param required the grants whose whole prefix must reach the customer
- * @param ended the grants that must be absent
+ * @param unwanted the grants that must be absent
  */
-record RouteExpectation(List<Grant> required, List<Grant> ended) {
-  private static final int EXAMPLES_MAX = 2;
-
+record RouteExpectation(List<Grant> required, List<Grant> unwanted) {
   /** Judges the result of {@code Router#nextHops}. */
-  List<String> routeFaults(Map<String, String> routes) {
-    List<String> faults = new ArrayList<>();
-    faults.addAll(
-        describe(
-            "without the right route",
-            required.stream().filter(grant -> !grant.route().equals(routes.get(grant.prefix())))));
-    faults.addAll(describe("partly routed to another customer", shadowedBy(routes.keySet())));
-    faults.addAll(describe("ended but routed", endedAmong(routes.keySet())));
-    return faults;
+  List<RouteFault> routeFaults(Map<String, String> routes) {
+    return faults(routes, Grant::route);
   }
 
-  List<String> answerFaults(Set<String> prefixes) {
-    List<String> faults = new ArrayList<>();
-    faults.addAll(
-        describe(
-            "missing from the answer",
-            required.stream().filter(grant -> !prefixes.contains(grant.prefix()))));
-    faults.addAll(describe("answered with an older prefix inside", shadowedBy(prefixes)));
-    faults.addAll(describe("ended but answered", endedAmong(prefixes)));
-    return faults;
+  /** Judges the holders in an answer, given by prefix. */
+  List<RouteFault> answerFaults(Map<String, ParsedClientData> answer) {
+    Map<String, String> clients = new HashMap<>();
+    answer.forEach((prefix, data) -> clients.put(prefix, data.client()));
+    return faults(clients, Grant::duid);
   }
 
-  private Stream<Grant> shadowedBy(Set<String> prefixes) {
+  /** Returns a fault for each required grant of which an answer has another version. */
+  List<RouteFault> outdatedIn(Map<String, ParsedClientData> answer) {
     return required.stream()
-        .filter(grant -> grant.formerPrefixInside().filter(prefixes::contains).isPresent());
+        .filter(grant -> grant.serialIn(answer).orElse(grant.serial()) != grant.serial())
+        .map(grant -> RouteFault.of(Kind.OUTDATED, grant))
+        .toList();
   }
 
-  private Stream<Grant> endedAmong(Set<String> prefixes) {
-    return ended.stream().filter(grant -> prefixes.contains(grant.prefix()));
-  }
-
-  /** Returns one line about the grants, or none if there are no grants. */
-  static List<String> describe(String fault, Stream<Grant> grants) {
-    List<Grant> all = grants.toList();
-    return all.isEmpty()
-        ? List.of()
-        : List.of(
-            "%d leases %s, such as %s"
-                .formatted(all.size(), fault, all.stream().limit(EXAMPLES_MAX).toList()));
+  private List<RouteFault> faults(Map<String, String> targets, Function<Grant, String> expected) {
+    List<RouteFault> faults = new ArrayList<>();
+    NavigableSet<String> prefixes = new TreeSet<>(targets.keySet());
+    for (Grant grant : required) {
+      String target = targets.get(grant.prefix());
+      boolean hasInner = grant.containsAnyOf(prefixes);
+      if (!expected.apply(grant).equals(target)) {
+        faults.add(RouteFault.of(target != null || hasInner ? Kind.WRONG : Kind.MISSING, grant));
+      } else if (hasInner) {
+        faults.add(RouteFault.partlyWrong(grant));
+      }
+    }
+    for (Grant grant : unwanted) {
+      if (targets.containsKey(grant.prefix())) {
+        faults.add(RouteFault.of(Kind.SURPLUS, grant));
+      }
+    }
+    return faults;
   }
 }

@@ -23,20 +23,26 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Compares answers and kernel routes with the {@link RouteOracle}. It queries each running node and
- * HAProxy, boots a router from each of them, and watches the router that keeps running.
+ * HAProxy, boots a router from each of them, and watches the router that keeps running. A fault
+ * that outlasts its wait is counted, and the day continues.
  */
 final class RouteJudge {
   private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(60);
+  // Much less than the minute after which a takeover could hide that a host was not fed.
+  private static final Duration TWO_HOSTS_TIMEOUT = Duration.ofSeconds(25);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
   private static final Duration SEVERAL_ROUTER_POLLS = Router.POLL_INTERVAL.multipliedBy(3);
 
   private final Testbed testbed;
   private final BadDayCluster cluster;
   private final RouteOracle oracle;
+  private final RouteFaultCounter counter;
   private @Nullable Haproxy proxy;
   private @Nullable Router runningRouter;
   // The prefixes that the running router had to have, and had, when it was last judged.
@@ -47,12 +53,17 @@ final class RouteJudge {
   private record Server(String name, String address, Supplier<List<Grant>> required) {}
 
   /** The leases that a server returns for all ports, and the errors that ended its answers. */
-  private record Answers(Map<String, ParsedClientData.Lifetimes> leases, List<String> errors) {}
+  private record Answers(Map<String, ParsedClientData> leases, List<RouteFault> errors) {}
 
   RouteJudge(Testbed testbed, BadDayCluster cluster, RouteOracle oracle) {
     this.testbed = testbed;
     this.cluster = cluster;
     this.oracle = oracle;
+    counter = new RouteFaultCounter(oracle::isAccepted);
+  }
+
+  RouteFaultCounter counter() {
+    return counter;
   }
 
   void startProxy() throws IOException {
@@ -82,14 +93,14 @@ final class RouteJudge {
    */
   void awaitDelivery() {
     if (oracle.isFed()) {
-      String node = cluster.runningNodes().get(0).leasequeryAddress();
-      BadDayRun.waitFor("Kea's grants to reach the cluster")
-          .until(
-              () -> {
-                oracle.recordAnswer(ask(node).leases());
-                return RouteExpectation.describe("never answered", oracle.undelivered().stream());
-              },
-              List::isEmpty);
+      String check = "the delivery of Kea's grants";
+      await(
+          check,
+          BadDayRun.waitFor(check),
+          () -> {
+            Answers answers = askAndRecord();
+            return lastGrantFaults(answers, new RouteExpectation(oracle.undelivered(), List.of()));
+          });
     }
   }
 
@@ -100,27 +111,77 @@ final class RouteJudge {
    * @param when names the situation in the failure message
    */
   void judgeAnswersStayComplete(String when, Duration duration) {
-    String node = cluster.runningNodes().get(0).leasequeryAddress();
-    BadDayRun.waitFor("complete answers " + when).until(() -> missingAt(node), List::isEmpty);
+    String check = "the answers " + when;
+    await(check, BadDayRun.waitFor(check), () -> completenessFaults(oracle.live()));
+    watch(check, duration, () -> completenessFaults(oracle.live()));
+  }
+
+  /**
+   * Checks that the answers soon have the grants of both hosts, and keep them until this real time
+   * has passed. Only a server's wrong clock is an excuse. Then checks the running router.
+   */
+  void judgeTwoHosts(String when, Duration duration) {
+    String check = "the answers " + when;
+    long start = System.nanoTime();
+    Supplier<List<RouteFault>> faults = () -> completenessFaults(oracle.liveAtServer());
+    await(check, BadDayRun.waitFor(check).atMost(TWO_HOSTS_TIMEOUT), faults);
+    watch(check, duration.minusNanos(System.nanoTime() - start), faults);
+    judgeRunningRouter();
+  }
+
+  /** Waits until there is no new fault, and counts those that remain at the timeout. */
+  private void await(String check, ConditionFactory wait, Supplier<List<RouteFault>> faults) {
+    List<RouteFault> lastFailure = new ArrayList<>();
+    try {
+      List<RouteFault> remaining =
+          wait.until(
+              faults::get,
+              found -> {
+                boolean hasNew = found.stream().anyMatch(counter::isNew);
+                if (hasNew) {
+                  lastFailure.clear();
+                  lastFailure.addAll(found);
+                }
+                return !hasNew;
+              });
+      counter.add(check, remaining);
+    } catch (ConditionTimeoutException e) {
+      if (lastFailure.isEmpty()) {
+        throw e;
+      }
+      counter.add(check, lastFailure);
+    }
+  }
+
+  /** Counts every fault during this real time, even one that ends by itself. */
+  private void watch(String check, Duration duration, Supplier<List<RouteFault>> faults) {
     long end = System.nanoTime() + duration.toNanos();
-    // Unlike during(), this does not forgive a fault that ends by itself.
-    BadDayRun.waitFor("the end of the check " + when)
+    BadDayRun.waitFor("the end of the check of " + check)
         .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> {
-              assertThat(missingAt(node)).as("faults of the answers %s", when).isEmpty();
+              counter.add(check, faults.get());
               return System.nanoTime() - end >= 0;
             });
   }
 
-  private List<String> missingAt(String node) {
-    Answers answers = ask(node);
-    oracle.recordAnswer(answers.leases());
-    List<String> faults = new ArrayList<>(answers.errors());
-    faults.addAll(
-        RouteExpectation.describe(
-            "missing or outdated", oracle.missingFrom(answers.leases()).stream()));
+  private List<RouteFault> completenessFaults(List<Grant> required) {
+    Answers answers = askAndRecord();
+    List<RouteFault> faults = new ArrayList<>(answers.errors());
+    faults.addAll(lastGrantFaults(answers, new RouteExpectation(required, oracle.testGrants())));
     return faults;
+  }
+
+  private static List<RouteFault> lastGrantFaults(Answers answers, RouteExpectation expected) {
+    List<RouteFault> faults = new ArrayList<>(expected.answerFaults(answers.leases()));
+    faults.addAll(expected.outdatedIn(answers.leases()));
+    return faults;
+  }
+
+  private Answers askAndRecord() {
+    Answers answers = ask(cluster.runningNodes().get(0).leasequeryAddress());
+    oracle.recordAnswer(answers.leases());
+    return answers;
   }
 
   /** Checks that routers get every required route. Routes of ended leases are allowed. */
@@ -137,13 +198,16 @@ final class RouteJudge {
   void judgeAfterRepair() {
     List<Grant> ended = oracle.ended();
     assertThat(ended).as("ended leases to judge").isNotEmpty();
+    List<Grant> unwanted = Stream.concat(ended.stream(), oracle.testGrants().stream()).toList();
     awaitProxy();
     for (Server server : servers()) {
-      BadDayRun.waitFor("right answers from " + server.name())
-          .pollInterval(POLL_INTERVAL)
-          .until(() -> answerFaults(server, ended), List::isEmpty);
+      String check = "the answers of " + server.name();
+      await(
+          check,
+          BadDayRun.waitFor(check).pollInterval(POLL_INTERVAL),
+          () -> answerFaults(server, unwanted));
     }
-    bootRouters(ended);
+    bootRouters(unwanted);
     judgeRunningRouter();
   }
 
@@ -176,9 +240,9 @@ final class RouteJudge {
     awaitProxy();
     for (Server server : servers()) {
       if (!server.required().get().isEmpty()) {
-        assertThat(answerFaults(server, List.of()))
-            .as("faults of %s after %d s", server.name(), oracle.unfedSeconds())
-            .isEmpty();
+        counter.add(
+            "the answers of %s after %d s".formatted(server.name(), oracle.unfedSeconds()),
+            answerFaults(server, List.of()));
       }
     }
     judgeRunningRouter();
@@ -197,14 +261,12 @@ final class RouteJudge {
     if (router == null) {
       return;
     }
-    BadDayRun.waitFor("right routes of the running router")
-        .pollInterval(POLL_INTERVAL)
-        .during(stableFor)
-        .until(
-            () ->
-                new RouteExpectation(requiredWhileRunning(), List.of())
-                    .routeFaults(router.nextHops()),
-            List::isEmpty);
+    String check = "the routes of the running router";
+    await(
+        check,
+        BadDayRun.waitFor(check).pollInterval(POLL_INTERVAL).during(stableFor),
+        () ->
+            new RouteExpectation(requiredWhileRunning(), List.of()).routeFaults(router.nextHops()));
     installed = requiredWhileRunning().stream().map(Grant::prefix).collect(toSet());
   }
 
@@ -246,45 +308,45 @@ final class RouteJudge {
     return router;
   }
 
-  private void bootRouters(List<Grant> ended) {
+  private void bootRouters(List<Grant> unwanted) {
     Map<Server, Router> routers = new LinkedHashMap<>();
     try {
       for (Server server : servers()) {
         assertThat(server.required().get()).as("live leases to judge").isNotEmpty();
         routers.put(server, boot("of-" + server.name(), List.of(server.address())));
       }
-      BadDayRun.waitFor("right routes")
-          .atMost(BOOT_TIMEOUT)
-          .pollInterval(POLL_INTERVAL)
-          .until(() -> faults(routers, ended), List::isEmpty);
+      String check = "the routes of booted routers";
+      await(
+          check,
+          BadDayRun.waitFor(check).atMost(BOOT_TIMEOUT).pollInterval(POLL_INTERVAL),
+          () -> faults(routers, unwanted));
     } finally {
       routers.values().forEach(router -> router.service().kill());
     }
   }
 
-  private static List<String> faults(Map<Server, Router> routers, List<Grant> ended) {
-    List<String> faults = new ArrayList<>();
+  private static List<RouteFault> faults(Map<Server, Router> routers, List<Grant> unwanted) {
+    List<RouteFault> faults = new ArrayList<>();
     routers.forEach(
         (server, router) -> {
           if (!router.hasAnswer()) {
-            faults.add(server.name() + ": the router has no successful answer");
+            faults.add(RouteFault.failure(server.name() + ": the router has no successful answer"));
           }
-          RouteExpectation expected = new RouteExpectation(server.required().get(), ended);
+          RouteExpectation expected = new RouteExpectation(server.required().get(), unwanted);
           Stream.concat(
                   expected.routeFaults(router.nextHops()).stream(),
-                  answerFaults(server, ended).stream())
-              .forEach(fault -> faults.add(server.name() + ": " + fault));
+                  answerFaults(server, unwanted).stream())
+              .forEach(fault -> faults.add(fault.at(server.name())));
         });
     return faults;
   }
 
   // Other routers discard an answer that ends with an error, so the routes alone are not enough.
-  private static List<String> answerFaults(Server server, List<Grant> ended) {
+  private static List<RouteFault> answerFaults(Server server, List<Grant> unwanted) {
     Answers answers = ask(server.address());
-    List<String> faults = new ArrayList<>(answers.errors());
+    List<RouteFault> faults = new ArrayList<>(answers.errors());
     faults.addAll(
-        new RouteExpectation(server.required().get(), ended)
-            .answerFaults(answers.leases().keySet()));
+        new RouteExpectation(server.required().get(), unwanted).answerFaults(answers.leases()));
     return faults;
   }
 
@@ -298,12 +360,16 @@ final class RouteJudge {
             BadDayCluster.query(
                 new InetSocketAddress(address.host(), address.port()),
                 SocketRequestor.byLink(SimulatedRelayHop.parseAddress(link), false));
-        answer.clientData().forEach(client -> answers.leases().putAll(client.leases()));
+        for (ParsedClientData client : answer.clientData()) {
+          client.leases().keySet().forEach(prefix -> answers.leases().put(prefix, client));
+        }
         if (answer.finalStatus() != 0) {
-          answers.errors().add("status " + answer.finalStatus() + " for " + link);
+          answers
+              .errors()
+              .add(RouteFault.failure("status " + answer.finalStatus() + " for " + link));
         }
       } catch (IOException e) {
-        answers.errors().add(e + " for " + link);
+        answers.errors().add(RouteFault.failure(e + " for " + link));
       }
     }
     return answers;

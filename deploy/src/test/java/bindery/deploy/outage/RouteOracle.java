@@ -1,9 +1,12 @@
 package bindery.deploy.outage;
 
+import static java.util.stream.Collectors.toSet;
+
 import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.router.ParsedClientData;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class RouteOracle {
   // A lease this close to its end is not judged: while time skips, a clock report can be wrong by
   // one step.
-  private static final long MARGIN_SECONDS = BadDayRun.STEP.toSeconds() + 10;
+  private static final long MARGIN_SECONDS = BadDayTraffic.STEP.toSeconds() + 10;
 
   private final BadDay day;
   private final SimulatedTime time;
@@ -32,6 +35,9 @@ final class RouteOracle {
   private Map<String, Grant> inSnapshot = Map.of();
   private Map<String, Grant> wellBeforeCrash = Map.of();
   private Set<Grant> lostByServer = Set.of();
+  private Set<Grant> removedTestGrants = Set.of();
+  private final Set<String> contested = new HashSet<>();
+  private int firstCustomerAfterTest = Integer.MAX_VALUE;
   private long lastFedByNodeClock;
 
   RouteOracle(
@@ -48,24 +54,14 @@ final class RouteOracle {
   }
 
   /** Records the grants that an answer contains. Call it only while the cluster is up to date. */
-  void recordAnswer(Map<String, ParsedClientData.Lifetimes> leases) {
+  void recordAnswer(Map<String, ParsedClientData> answer) {
     for (Grant grant : customers.grants()) {
-      if (contains(leases, grant)) {
+      if (grant.serialIn(answer).orElse(-1) == grant.serial()) {
         acknowledged.put(grant.prefix(), grant);
         stored.put(grant.prefix(), grant);
       }
     }
     lastFedByNodeClock = cluster.clock().now();
-  }
-
-  /** Returns the live grants that an answer lacks, or for which it has an earlier grant. */
-  List<Grant> missingFrom(Map<String, ParsedClientData.Lifetimes> leases) {
-    return live().stream().filter(grant -> !contains(leases, grant)).toList();
-  }
-
-  private static boolean contains(Map<String, ParsedClientData.Lifetimes> leases, Grant grant) {
-    ParsedClientData.Lifetimes lifetimes = leases.get(grant.prefix());
-    return lifetimes != null && lifetimes.valid() - lifetimes.preferred() == grant.serial();
   }
 
   /** Records that a node that restarts alone must have all that is stored now. */
@@ -81,8 +77,51 @@ final class RouteOracle {
     stored = new HashMap<>(inSnapshot);
   }
 
-  void recordLostLeaseFile() {
-    lostByServer = Set.copyOf(customers.grants());
+  void recordLostByServer(List<Grant> grants) {
+    lostByServer = Set.copyOf(grants);
+  }
+
+  /** Records that a guest has made a grant that overlaps a live lease of the owner. */
+  void recordContested(Grant grant) {
+    contested.add(grant.prefix());
+  }
+
+  void recordTakeover() {
+    contested.clear();
+  }
+
+  /** Records that test clients have prefixes inside those that the next customers will get. */
+  void recordTestLeasesInFreePrefixes() {
+    firstCustomerAfterTest = customers.nextNumber();
+  }
+
+  void recordTestLeasesRemoved() {
+    firstCustomerAfterTest = Integer.MAX_VALUE;
+    removedTestGrants = Set.copyOf(customers.testGrants());
+  }
+
+  /**
+   * Returns true for the two documented costs of a guest. Its test leases are served until they
+   * expire or are removed, even inside a later customer's prefix. And a prefix that it grants again
+   * keeps its route until the takeover.
+   */
+  boolean isAccepted(RouteFault fault) {
+    return switch (fault.kind()) {
+      case MISSING, WRONG ->
+          contested.contains(fault.subject()) || hasEarlierTestLeaseInside(fault);
+      case SURPLUS ->
+          customers.testGrants().stream()
+              .filter(grant -> !removedTestGrants.contains(grant) && !hasEnded(grant))
+              .anyMatch(grant -> grant.prefix().equals(fault.subject()));
+      case OUTDATED, FAILED -> false;
+    };
+  }
+
+  private boolean hasEarlierTestLeaseInside(RouteFault fault) {
+    return fault.isPartial()
+        && customers.grants().stream()
+            .filter(grant -> grant.customer() >= firstCustomerAfterTest)
+            .anyMatch(grant -> grant.prefix().equals(fault.subject()));
   }
 
   /** Returns true if Kea's grants can reach the cluster. */
@@ -131,6 +170,11 @@ final class RouteOracle {
     return customers.grants().stream().filter(this::isLive).toList();
   }
 
+  /** Returns the live grants that have not expired by the server's clock either. */
+  List<Grant> liveAtServer() {
+    return live().stream().filter(grant -> !isExpiredAtServer(grant)).toList();
+  }
+
   /** Returns the grants that must have a route now. */
   List<Grant> required() {
     return live().stream().filter(grant -> excuse(grant).isEmpty()).toList();
@@ -159,9 +203,28 @@ final class RouteOracle {
 
   /** Returns the grants that have ended for both the customer and a server with the right time. */
   List<Grant> ended() {
-    return Stream.concat(customers.grants().stream(), customers.revoked().stream())
-        .filter(grant -> Math.max(grant.end(), grant.serverEnd()) < time.now() - MARGIN_SECONDS)
-        .toList();
+    return withoutUsedPrefixes(
+        Stream.of(customers.grants(), customers.revoked(), customers.testGrants())
+            .flatMap(List::stream)
+            .filter(this::hasEnded));
+  }
+
+  /** Returns the test clients' grants that have not ended. */
+  List<Grant> testGrants() {
+    return withoutUsedPrefixes(customers.testGrants().stream().filter(grant -> !hasEnded(grant)));
+  }
+
+  private List<Grant> withoutUsedPrefixes(Stream<Grant> grants) {
+    Set<String> used =
+        customers.grants().stream()
+            .filter(grant -> !hasEnded(grant))
+            .map(Grant::prefix)
+            .collect(toSet());
+    return grants.filter(grant -> !used.contains(grant.prefix())).toList();
+  }
+
+  private boolean hasEnded(Grant grant) {
+    return Math.max(grant.end(), grant.serverEnd()) < time.now() - MARGIN_SECONDS;
   }
 
   /** Returns why a live grant may lack a route now. */
@@ -178,10 +241,12 @@ final class RouteOracle {
       case NO_QUORUM -> !mustAnswer();
       case NOT_ACKNOWLEDGED -> !isLive(acknowledged.get(grant.prefix()));
       case JUST_BEFORE_A_CRASH ->
-          cluster.runningNodes().size() == 1 && !isLive(wellBeforeCrash.get(grant.prefix()));
+          !cluster.hasQuorum()
+              && cluster.runningNodes().size() == 1
+              && !isLive(wellBeforeCrash.get(grant.prefix()));
       case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
-      // Here Kea loses all leases or none, so the sweep is always held.
+      // Here Kea loses all leases, or some in a takeover, so the sweep is always held.
       case OLDER_LEASE_FILE, LOST_BY_THE_SERVER -> false;
     };
   }
