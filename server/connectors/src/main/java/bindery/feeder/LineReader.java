@@ -4,10 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads LF-terminated lines from a byte stream in bounded memory. It supports growing files by
@@ -72,15 +70,6 @@ public final class LineReader implements Closeable {
   /** Like {@link #nextComplete}, but returns false instead of waiting for input. */
   public boolean nextAvailable() throws IOException {
     return advance(/* mayBlock= */ false);
-  }
-
-  /**
-   * Returns the line after the last complete one, without advancing or reading from the stream.
-   * Returns null unless that whole line is in the buffer.
-   */
-  public byte @Nullable [] peekBuffered() {
-    int end = ByteSearch.indexOf(buffer, position, limit, '\n');
-    return end < limit ? Arrays.copyOfRange(buffer, position, end) : null;
   }
 
   private boolean advance(boolean mayBlock) throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.Checkout;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
-import bindery.v1.Exchange;
 import bindery.v1.Open;
 import io.grpc.Status;
 import java.io.IOException;
@@ -45,7 +44,7 @@ final class FeedKeaCsvCommandTest {
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.err()).contains("read 9578 lines, accepted 9578, already known 0, rejected 0");
-    assertThat(node.exchanges.stream().mapToInt(Exchange::getLeasesCount).sum()).isEqualTo(9_578);
+    assertThat(node.exchanges.size()).isEqualTo(9_578);
     assertThat(node.opens.get(0).getSource()).isEqualTo("kea");
     assertThat(node.opens.get(0).getFeeder()).isEqualTo("kea-csv-once");
     assertThat(node.opens.get(0).getMode()).isEqualTo(Open.Mode.ONE_TIME);

@@ -30,9 +30,6 @@ import org.jspecify.annotations.Nullable;
  * Reads the rows of one Kea lease file through an open descriptor, so that renames do not affect
  * it. Text after the last line feed is held back until the row is complete. Rows come in file
  * order, except for the {@link SortedRows} at the start. Not thread-safe; the caller closes it.
- *
- * <p>Kea writes one row for each lease. Two consecutive rows of one exchange are returned as one
- * update, which the nodes apply much faster than two. A row never waits for the next one.
  */
 final class KeaLeaseFile implements Closeable {
   private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
@@ -160,8 +157,13 @@ final class KeaLeaseFile implements Closeable {
     }
     FeedEntry entry = nextSortedRow(variables);
     if (entry == null && nextLine()) {
-      entry = parseJournalRow(variables);
       position = lines.position(identity);
+      LineRange line = LineRange.of(name, lines.lineNumber());
+      entry =
+          lines.isTooLong()
+              ? new Malformed(
+                  line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
+              : parseRow(lines.bytes(), line, variables);
     }
     bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
     return entry;
@@ -221,9 +223,10 @@ final class KeaLeaseFile implements Closeable {
   }
 
   private boolean isCurrent(LeaseRowCells row, long line) {
-    return lastRows == null
-        || line > indexedLines
-        || lastRows.isLast(row.text("address"), rowsBefore + line);
+    if (line > indexedLines) {
+      lastRows = null;
+    }
+    return lastRows == null || lastRows.isLast(row.text("address"), rowsBefore + line);
   }
 
   // Rows appended after the file was opened are left out. Otherwise offset() could reach the size
@@ -257,10 +260,7 @@ final class KeaLeaseFile implements Closeable {
   private FeedEntry parseSortedRow(SortedRows.Row row, SortedRows rows, RelayVariables variables)
       throws IOException {
     SortedRows.Row following = rows.peekSameClient(row);
-    Exchange joined =
-        following == null
-            ? null
-            : join(row.bytes, row.line, following.bytes, following.line, variables);
+    Exchange joined = following == null ? null : join(row, following, variables);
     if (joined == null) {
       return parseRow(row.bytes, LineRange.of(name, row.line), variables);
     }
@@ -268,45 +268,16 @@ final class KeaLeaseFile implements Closeable {
     return new Update(new LineRange(name, row.line, row.line, 2), joined);
   }
 
-  /** Parses the current line, together with the next one if both come from the same exchange. */
-  private FeedEntry parseJournalRow(RelayVariables variables) throws IOException {
-    long line = lines.lineNumber();
-    if (line > indexedLines) {
-      lastRows = null;
-    }
-    if (lines.isTooLong()) {
-      return new Malformed(
-          LineRange.of(name, line),
-          "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes");
-    }
-    byte[] row = lines.bytes();
-    byte[] following = lines.peekBuffered();
-    Exchange joined = following == null ? null : join(row, line, following, line + 1, variables);
-    if (joined == null) {
-      return parseRow(row, LineRange.of(name, line), variables);
-    }
-    var unused = lines.nextComplete();
-    return new Update(new LineRange(name, line, line + 1, 2), joined);
-  }
-
   private @Nullable Exchange join(
-      byte[] first, long firstLine, byte[] second, long secondLine, RelayVariables variables) {
-    if (rewritten.contains(firstLine) || rewritten.contains(secondLine)) {
+      SortedRows.Row first, SortedRows.Row second, RelayVariables variables) {
+    if (rewritten.contains(first.line) || rewritten.contains(second.line)) {
       return null;
     }
     try {
-      LeaseRowCells one = requireColumns().split(first);
-      LeaseRowCells other = requireColumns().split(second);
-      if (!one.hasSame("duid", other)) {
-        return null;
-      }
-      // A lease without relay data inherits its link and line from the client's other leases. In a
-      // journal, the first row can change what the second one inherits.
-      if (sorted == null && one.relays(variables).isEmpty()) {
-        return null;
-      }
-      boolean isCurrent = isCurrent(one, firstLine);
-      return isCurrent == isCurrent(other, secondLine)
+      LeaseRowCells one = requireColumns().split(first.bytes);
+      LeaseRowCells other = requireColumns().split(second.bytes);
+      boolean isCurrent = isCurrent(one, first.line);
+      return isCurrent == isCurrent(other, second.line)
           ? LeaseRowParser.of(one, variables)
               .toExchangeWith(LeaseRowParser.of(other, variables), isCurrent)
           : null;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads Kea's DHCPv6 memfile lease file and its cleanup (LFC) files once, returning the rows as
- * exchanges. Rows come in file order, except that the output of a cleanup is reordered by client
+ * Reads Kea's DHCPv6 memfile lease file and its cleanup (LFC) files once, returning each row as an
+ * exchange. Rows come in file order, except that the output of a cleanup is reordered by client
  * ({@link SortedRows}).
  *
  * <p>No row is flagged as a copy. The file is a journal in which the last row of an address wins,

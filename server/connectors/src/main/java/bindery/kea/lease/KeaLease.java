@@ -143,8 +143,7 @@ public record KeaLease(
 
   /**
    * Returns one exchange that grants both leases. Returns null unless they are from the same
-   * exchange, and the cluster would reject or warn about neither without the other. A second lease
-   * at the same address replaces the first, so it is from a later exchange.
+   * exchange, and the cluster would reject or warn about neither without the other.
    *
    * @param other another lease with the same relays
    */
@@ -152,7 +151,6 @@ public record KeaLease(
       throws MalformedLeaseException {
     boolean isSameExchange =
         cltt == other.cltt
-            && !key.prefix().address().equals(other.key.prefix().address())
             && subnetId == other.subnetId
             && duid.equals(other.duid)
             && hardwareAddress.equals(other.hardwareAddress);

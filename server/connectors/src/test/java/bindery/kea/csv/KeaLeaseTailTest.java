@@ -12,7 +12,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,8 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaLeaseTailTest {
   private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final long CLTT = 1_788_000_000L;
-  private static final KeaCsvRows.Cell RELAYED =
-      KeaCsvRows.cell("user_context", KeaCsvRows.CONTEXT);
 
   private final KeaLeaseFileSimulator kea;
   private final List<KeaLeaseTail> opened = new ArrayList<>();
@@ -95,40 +92,6 @@ final class KeaLeaseTailTest {
     assertThat(tail.unreadBytes()).isEqualTo(KeaLeaseFileSimulator.grantRow(3, CLTT).length() + 1);
     assertThat(read(tail)).containsExactly(3);
     assertThat(tail.unreadBytes()).isZero();
-  }
-
-  @Test
-  void next_twoRowsOfOneExchange_areJoined_andThePositionFollowsBoth() throws Exception {
-    kea.append(
-        KeaCsvRows.address(RELAYED),
-        KeaCsvRows.prefix(RELAYED),
-        KeaLeaseFileSimulator.grantRow(3, CLTT));
-    KeaLeaseTail tail = openTail();
-
-    FeedEntry.Update joined = (FeedEntry.Update) Objects.requireNonNull(tail.next());
-
-    assertThat(joined.exchange().getLeasesCount()).isEqualTo(2);
-    assertThat(joined.lines()).isEqualTo(new FeedEntry.LineRange(kea.base.toString(), 2, 3, 2));
-    assertThat(read(resume(tail.position().orElseThrow()))).containsExactly(3);
-  }
-
-  @Test
-  void next_secondRowIsIncomplete_returnsTheFirstWithoutWaiting() throws Exception {
-    kea.append(KeaCsvRows.address(RELAYED));
-    Files.writeString(kea.base, KeaCsvRows.prefix(RELAYED), StandardOpenOption.APPEND);
-    KeaLeaseTail tail = openTail();
-
-    assertThat(read(tail)).containsExactly(0x2a);
-    assertThat(tail.position().orElseThrow().line()).isEqualTo(2);
-    kea.append("");
-    assertThat(read(tail)).containsExactly(0);
-  }
-
-  @Test
-  void next_onlyOneRowOfAnExchangeIsCurrent_keepsThemApart() throws Exception {
-    kea.append(KeaCsvRows.address(RELAYED), KeaCsvRows.prefix(RELAYED), KeaCsvRows.prefix(RELAYED));
-
-    assertThat(readCurrent(openTail())).containsExactly(true, false, true);
   }
 
   private static List<Boolean> readCurrent(KeaLeaseTail tail) throws Exception {

@@ -11,7 +11,6 @@ import bindery.kea.lease.RelayVariablesTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -36,8 +35,7 @@ final class RewrittenRowsTest {
     try (FeedInput reader = KeaLeaseFileReader.open(file, RelayVariablesTest.VARIABLES)) {
       for (FeedEntry entry = reader.next(); entry != null; entry = reader.next()) {
         if (entry instanceof FeedEntry.Update) {
-          LongStream.rangeClosed(entry.lines().first(), entry.lines().last())
-              .forEach(fedLines::add);
+          fedLines.add(entry.lines().first());
         }
       }
     }

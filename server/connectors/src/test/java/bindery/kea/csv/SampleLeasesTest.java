@@ -25,26 +25,24 @@ final class SampleLeasesTest {
   void leases_fromRealKea_areAllRead() throws Exception {
     List<FeedEntry> rows = KeaCsvRows.read(SAMPLE.resolve("kea-leases6.csv"));
 
-    assertThat(rows).allMatch(row -> row instanceof Update);
-    assertThat(rows.stream().mapToInt(row -> row.lines().count()).sum()).isEqualTo(9_578);
+    assertThat(rows).hasSize(9_578).allMatch(row -> row instanceof Update);
     Set<String> leases = new HashSet<>();
     Set<String> live = new HashSet<>();
     int twoHops = 0;
     for (FeedEntry row : rows) {
       Exchange exchange = ((Update) row).exchange();
-      for (LeaseUpdate lease : exchange.getLeasesList()) {
-        String key =
-            HexFormat.of().formatHex(lease.getAddress().toByteArray())
-                + "/"
-                + lease.getPrefixLength();
-        leases.add(key);
-        if (lease.getOperation() == Operation.PUT) {
-          live.add(key);
-        } else {
-          live.remove(key);
-        }
-        twoHops += exchange.getRelaysCount() == 2 ? 1 : 0;
+      LeaseUpdate lease = exchange.getLeases(0);
+      String key =
+          HexFormat.of().formatHex(lease.getAddress().toByteArray())
+              + "/"
+              + lease.getPrefixLength();
+      leases.add(key);
+      if (lease.getOperation() == Operation.PUT) {
+        live.add(key);
+      } else {
+        live.remove(key);
       }
+      twoHops += exchange.getRelaysCount() == 2 ? 1 : 0;
     }
     // The counts stated in the sample's documentation.
     assertThat(leases.size()).isEqualTo(9_223);

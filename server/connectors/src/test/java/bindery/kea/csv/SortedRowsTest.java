@@ -127,12 +127,9 @@ final class SortedRowsTest {
         .toList();
   }
 
-  /**
-   * Returns the entries of that client's two rows, read from a file with a blank line between them.
-   */
+  /** Returns the entries of that client's two rows, read from a file that is not reordered. */
   private List<FeedEntry> readClientAlone() throws Exception {
-    return KeaCsvRows.read(
-        KeaCsvRows.write(file, rows.get(CLIENTS), "", rows.get(rows.size() - 1)));
+    return KeaCsvRows.read(KeaCsvRows.write(file, rows.get(CLIENTS), rows.get(rows.size() - 1)));
   }
 
   private static Object content(FeedEntry entry) {
