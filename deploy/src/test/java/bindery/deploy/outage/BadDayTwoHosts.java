@@ -106,7 +106,6 @@ final class BadDayTwoHosts {
       customers.addTestClientInPlaceOf(future++, spare());
     }
     customers.addTestClients(spare(), MANY_CLIENTS);
-    oracle.recordTestLeasesInFreePrefixes();
     judge.judgeTwoHosts("while production is quiet", LONG_OVERLAP);
 
     traffic.serve(SERVICE_TIME, port -> Optional.of(active()));

@@ -43,11 +43,11 @@ record RouteExpectation(List<Grant> required, List<Grant> unwanted) {
     NavigableSet<String> prefixes = new TreeSet<>(targets.keySet());
     for (Grant grant : required) {
       String target = targets.get(grant.prefix());
-      boolean hasInner = grant.containsAnyOf(prefixes);
-      if (!expected.apply(grant).equals(target)) {
-        faults.add(RouteFault.of(target != null || hasInner ? Kind.WRONG : Kind.MISSING, grant));
-      } else if (hasInner) {
-        faults.add(RouteFault.partlyWrong(grant));
+      boolean isTaken = target != null && !target.equals(expected.apply(grant));
+      if (isTaken || grant.containsAnyOf(prefixes)) {
+        faults.add(RouteFault.of(Kind.WRONG, grant));
+      } else if (target == null) {
+        faults.add(RouteFault.of(Kind.MISSING, grant));
       }
     }
     for (Grant grant : unwanted) {

@@ -7,9 +7,8 @@ import java.util.Locale;
  *
  * @param subject the prefix, or the message of an error
  * @param detail what a reader needs to find the cause
- * @param isPartial whether the prefix itself is right, and only a longer one inside it is wrong
  */
-record RouteFault(Kind kind, String subject, String detail, boolean isPartial) {
+record RouteFault(Kind kind, String subject, String detail) {
   /** The kinds of fault, which a day counts separately. */
   enum Kind {
     /** A customer's prefix is absent. */
@@ -30,19 +29,15 @@ record RouteFault(Kind kind, String subject, String detail, boolean isPartial) {
   }
 
   static RouteFault of(Kind kind, BadDayCustomers.Grant grant) {
-    return new RouteFault(kind, grant.prefix(), grant.toString(), false);
-  }
-
-  static RouteFault partlyWrong(BadDayCustomers.Grant grant) {
-    return new RouteFault(Kind.WRONG, grant.prefix(), "a part of " + grant, true);
+    return new RouteFault(kind, grant.prefix(), grant.toString());
   }
 
   static RouteFault failure(String message) {
-    return new RouteFault(Kind.FAILED, message, message, false);
+    return new RouteFault(Kind.FAILED, message, message);
   }
 
   /** Adds the name of the server or router that has this fault. */
   RouteFault at(String name) {
-    return new RouteFault(kind, subject, name + ": " + detail, isPartial);
+    return new RouteFault(kind, subject, name + ": " + detail);
   }
 }

@@ -37,7 +37,6 @@ final class RouteOracle {
   private Set<Grant> lostByServer = Set.of();
   private Set<Grant> removedTestGrants = Set.of();
   private final Set<String> contested = new HashSet<>();
-  private int firstCustomerAfterTest = Integer.MAX_VALUE;
   private long lastFedByNodeClock;
 
   RouteOracle(
@@ -90,38 +89,23 @@ final class RouteOracle {
     contested.clear();
   }
 
-  /** Records that test clients have prefixes inside those that the next customers will get. */
-  void recordTestLeasesInFreePrefixes() {
-    firstCustomerAfterTest = customers.nextNumber();
-  }
-
   void recordTestLeasesRemoved() {
-    firstCustomerAfterTest = Integer.MAX_VALUE;
     removedTestGrants = Set.copyOf(customers.testGrants());
   }
 
   /**
    * Returns true for the two documented costs of a guest. Its test leases are served until they
-   * expire or are removed, even inside a later customer's prefix. And a prefix that it grants again
-   * keeps its route until the takeover.
+   * expire or are removed, and a prefix that it grants again keeps its route until the takeover.
    */
   boolean isAccepted(RouteFault fault) {
     return switch (fault.kind()) {
-      case MISSING, WRONG ->
-          contested.contains(fault.subject()) || hasEarlierTestLeaseInside(fault);
+      case MISSING, WRONG -> contested.contains(fault.subject());
       case SURPLUS ->
           customers.testGrants().stream()
               .filter(grant -> !removedTestGrants.contains(grant) && !hasEnded(grant))
               .anyMatch(grant -> grant.prefix().equals(fault.subject()));
       case OUTDATED, FAILED -> false;
     };
-  }
-
-  private boolean hasEarlierTestLeaseInside(RouteFault fault) {
-    return fault.isPartial()
-        && customers.grants().stream()
-            .filter(grant -> grant.customer() >= firstCustomerAfterTest)
-            .anyMatch(grant -> grant.prefix().equals(fault.subject()));
   }
 
   /** Returns true if Kea's grants can reach the cluster. */
