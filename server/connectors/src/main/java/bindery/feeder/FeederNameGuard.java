@@ -52,7 +52,7 @@ public final class FeederNameGuard {
 
   @GuardedBy("this") private long waitStartNanos;
 
-  // Set from a takeover by moved clients until the name is lost. It tells the rival to stand by.
+  // Set from a takeover by moved clients until the name is lost. The rival then stands by.
   @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
 
   /**
@@ -92,7 +92,7 @@ public final class FeederNameGuard {
   }
 
   /**
-   * Returns a number that tells feeders behind one IP address apart, by host name and a path of
+   * Returns a number that distinguishes feeders behind one IP address, by host name and a path of
    * theirs.
    */
   public static long installationOf(Path path) {
