@@ -59,9 +59,15 @@ final class ReportedExpiryTest extends TimelineTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, false", "20, true", "-2000, true"})
-  void expiry_ofAChangedGrantOrWithoutAClock_endsTheLease(long cltt, boolean reportsClock) {
-    ApplyFixture.Feed kea = start();
+  @CsvSource({
+    LEVEL_SUPPORTED + ", 10, false, true",
+    LEVEL_SUPPORTED + ", 20, true, true",
+    "9, -2000, true, true",
+    LEVEL_SUPPORTED + ", -2000, true, false"
+  })
+  void expiry_ofAChangedGrantOrWithoutAClock_endsTheLeaseUnlessItIsOlder(
+      int level, long cltt, boolean reportsClock, boolean ends) {
+    ApplyFixture.Feed kea = start(level);
     send(kea, 20, at(10, X).put(P, 1_000, 1_000).item());
     if (reportsClock) {
       assertThat(kea.sendWithClock(alive(0), NOW + 20).hasRefusal()).isFalse();
@@ -69,7 +75,7 @@ final class ReportedExpiryTest extends TimelineTestBase {
 
     send(kea, 20, at(cltt, X).end(P, EndReason.EXPIRED).reasonAssumed().current().item());
 
-    assertThat(cluster.binding(0, X)).isEmpty();
+    assertThat(cluster.binding(0, X).isEmpty()).isEqualTo(ends);
   }
 
   @ParameterizedTest
