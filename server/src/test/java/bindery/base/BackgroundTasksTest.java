@@ -117,7 +117,6 @@ final class BackgroundTasksTest {
         Set.of(
             "feed-progress",
             "cluster-level",
-            "unfed-grants",
             "kea-links",
             "kea-probe",
             "source-changes");
