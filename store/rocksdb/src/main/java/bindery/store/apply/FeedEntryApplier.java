@@ -18,9 +18,9 @@ import bindery.store.apply.diagnostics.SourceObserver;
 import bindery.store.apply.job.CoveredPrefixRule;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.job.RehomingJobs;
-import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
+import bindery.store.apply.lease.FeederContext;
 import bindery.store.apply.lease.LeaseRehomer;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
@@ -313,7 +313,7 @@ final class FeedEntryApplier {
                     prefetcher,
                     i,
                     origin(source, feeder, sequence),
-                    new CurrentStateRule(source, feeder, time));
+                    new FeederContext(source, feeder, time));
         part.coveredPrefixes().endInsideNewGrants(source);
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
           markFedUnlessSyncing(source);
@@ -327,7 +327,7 @@ final class FeedEntryApplier {
         part.overlay().counts().onResyncBegun(source.getId());
         feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
         if (rules.followsServerOrder()) {
-          new CurrentStateRule(source, feeder, time).onResyncBegun(sequence);
+          new FeederContext(source, feeder, time).onResyncBegun(sequence);
         }
         startMarkingIfNeeded(source);
         yield null;
@@ -363,7 +363,7 @@ final class FeedEntryApplier {
                     prefetcher,
                     i,
                     origin(source, guest, sequence),
-                    new CurrentStateRule(source, guest, time));
+                    new FeederContext(source, guest, time));
         source.setLastGuestExchange(time.unixSeconds());
         var unused = part.overlay().takeGrantsDuringHold(); // they end no prefix on hold
         yield result;

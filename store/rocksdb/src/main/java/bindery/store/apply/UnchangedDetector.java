@@ -12,9 +12,9 @@ import bindery.log.v1.Unchanged;
 import bindery.model.LeaseKey;
 import bindery.store.apply.diagnostics.RecentLinkHints;
 import bindery.store.apply.job.RehomingJobs;
-import bindery.store.apply.lease.CurrentStateRule;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
+import bindery.store.apply.lease.FeederContext;
 import bindery.store.apply.lease.LeaseDecision;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
@@ -145,7 +145,7 @@ public final class UnchangedDetector {
             feeder.getId(),
             0,
             new FeederState(0, state.futureAfter(), 0, 0, false, state.reportsClock()));
-    CurrentStateRule current = CurrentStateRule.forDryRun(source, feeder, time);
+    FeederContext sender = FeederContext.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {
       Overlay overlay = new Overlay(reader, rules, time, holds, links);
@@ -156,9 +156,9 @@ public final class UnchangedDetector {
         if (isComparable(items.get(next))) {
           marked.clear();
           dependsOnHold = false;
-          long before = overlay.modifications() + samples + current.modifications();
-          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, current);
-          if (before == overlay.modifications() + samples + current.modifications()
+          long before = overlay.modifications() + samples + sender.modifications();
+          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, sender);
+          if (before == overlay.modifications() + samples + sender.modifications()
               && !dependsOnHold
               && (outcome == null
                   || (outcome.getOutcome() == ItemResult.Outcome.STALE

@@ -6,9 +6,7 @@ import bindery.model.LeaseKey;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.Keys;
 import bindery.store.row.MetaKey;
 import java.util.Arrays;
 
@@ -22,25 +20,19 @@ public final class ReportedEnds {
   private ReportedEnds() {}
 
   /**
-   * Returns true if a server has reported an end of the client's lease since this CLT, or if that
+   * Returns true if a server has reported an end of the client's lease since this time, or if that
    * part of the history is purged or too long to read.
    *
-   * @param cltt seconds since 2000
+   * @param from the cluster time, in seconds since 2000
    */
-  public static boolean mayInclude(RowReader reader, LeaseKey lease, Duid client, long cltt) {
-    boolean hasEnded = cltt < MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM);
-    byte[] from = HistoryKeys.index(HistoryKeys.INDEX_ROWS, lease, HistoryKeys.record(cltt, 0));
-    byte[] to = Keys.upperBound(HistoryKeys.indexPrefix(HistoryKeys.INDEX_ROWS, lease));
-    try (RowIterator index = reader.range(ColumnFamily.HISTORY, from, to)) {
+  public static boolean mayInclude(RowReader reader, LeaseKey lease, Duid client, long from) {
+    boolean hasEnded = from < MetaRowCodec.readNumber(reader, MetaKey.HISTORY_FROM);
+    try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease, from)) {
       for (int count = 0; index.next(); count++) {
-        byte[] row = reader.get(ColumnFamily.HISTORY, HistoryKeys.recordOf(index.key()));
-        if (row == null) {
-          throw Keys.corrupt("history index row", index.key(), "a history record for it");
-        }
         if (count == RECORDS_MAX) {
           return true;
         }
-        HistoryEntry entry = HistoryEntry.decode(row);
+        HistoryEntry entry = HistoryEntry.decode(HistoryIndex.record(reader, index.key()));
         if (Arrays.equals(
             entry.record().getPeriods().getClient().toByteArray(), client.octets().toArray())) {
           hasEnded = isReported(entry.periods().get(entry.leases().indexOf(lease)).getReason());

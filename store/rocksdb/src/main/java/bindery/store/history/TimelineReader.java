@@ -23,7 +23,6 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.SourceClocks;
@@ -166,7 +165,7 @@ public final class TimelineReader {
   }
 
   private boolean isRecorded(LeaseKey lease) {
-    try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, 0)) {
+    try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease, 0)) {
       return index.next() || reader.owner(lease) != null;
     }
   }
@@ -256,7 +255,7 @@ public final class TimelineReader {
     boolean run() {
       // Up to the last gap, cluster time may have been wrong, so records may be out of order.
       boolean isInOrder = lastGapEnd < from;
-      try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
+      try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease, start)) {
         while (index.next()
             && hasBudget(found.size())
             && fits(foundHeapBytes + replays.heapBytes())) {
@@ -312,7 +311,7 @@ public final class TimelineReader {
       if (start == readFrom || isTruncated) {
         return true;
       }
-      try (RowIterator index = records(HistoryKeys.INDEX_ROWS, lease, start)) {
+      try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease, start)) {
         return !index.next() || HistoryKeys.time(index.key()) >= readFrom;
       }
     }
@@ -395,23 +394,12 @@ public final class TimelineReader {
     return PERIOD_OVERHEAD_BYTES + 3 * octets;
   }
 
-  private RowIterator records(KeyRange index, LeaseKey lease, long from) {
-    return reader.range(
-        ColumnFamily.HISTORY,
-        HistoryKeys.index(index, lease, HistoryKeys.record(from, 0)),
-        Keys.upperBound(HistoryKeys.indexPrefix(index, lease)));
-  }
-
   byte[] record(byte[] indexKey) {
-    byte[] row = reader.get(ColumnFamily.HISTORY, HistoryKeys.recordOf(indexKey));
-    if (row == null) {
-      throw Keys.corrupt("history index row", indexKey, "a history record for it");
-    }
-    return row;
+    return HistoryIndex.record(reader, indexKey);
   }
 
   private void readLateUpdates(LeaseKey lease, long from, long to) {
-    try (RowIterator index = records(HistoryKeys.LATE_INDEX_ROWS, lease, from)) {
+    try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.LATE_INDEX_ROWS, lease, from)) {
       while (index.next() && hasBudget(0)) {
         LateUpdate late = HistoryEntry.decode(record(index.key())).record().getLate();
         new Unknown(

@@ -1,13 +1,10 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.Feeder;
-import bindery.log.v1.Guest;
 import bindery.log.v1.Lease.Operation;
 import bindery.log.v1.ResyncDifferences;
-import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
-import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.model.ServerClock;
 import bindery.store.row.DecodedExchange;
@@ -25,64 +22,25 @@ import org.jspecify.annotations.Nullable;
  * <p>That order says nothing about another server's updates. If the source has another live feeder,
  * or another source is involved, the CLT still decides, and a resync counts the differences.
  */
-public final class CurrentStateRule {
+final class CurrentStateRule {
   // A change this shortly before a resync may not have reached the partner server yet.
   private static final long PROPAGATION_SECONDS = 5;
 
+  private final FeederContext sender;
   private final SourceOrBuilder source;
   private final Feeder.Builder feeder;
-  private final ClusterTime time;
-  private long guestChanges;
 
-  /** Creates the rule for one feeder's items. It counts the differences in {@code feeder}. */
-  public CurrentStateRule(SourceOrBuilder source, Feeder.Builder feeder, ClusterTime time) {
-    this.source = source;
-    this.feeder = feeder;
-    this.time = time;
-  }
-
-  /** Returns the rule for a dry run of a resync that begins after every stored change. */
-  public static CurrentStateRule forDryRun(Source source, Feeder feeder, ClusterTime time) {
-    Feeder.Builder copy = feeder.toBuilder().setSyncOpen(true).setSyncGeneration(Long.MAX_VALUE);
-    copy.getDifferencesBuilder().setBegan(Long.MAX_VALUE / 2);
-    if (copy.hasGuest()) {
-      copy.getGuestBuilder().clearIsReplaying();
-    }
-    return new CurrentStateRule(source, copy, time);
-  }
-
-  SourceOrBuilder source() {
-    return source;
-  }
-
-  Feeder.Builder feeder() {
-    return feeder;
-  }
-
-  Guest.Builder changeGuest() {
-    guestChanges++;
-    return feeder.getGuestBuilder();
-  }
-
-  ClusterTime time() {
-    return time;
-  }
-
-  public void onResyncBegun(long sequence) {
-    feeder.setDifferences(
-        ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
-  }
-
-  /** Returns a number that grows when an exchange changes the feeder's row, even if it has lost. */
-  public long modifications() {
-    return feeder.getDifferencesOrBuilder().getCount() + guestChanges;
+  CurrentStateRule(FeederContext sender) {
+    this.sender = sender;
+    source = sender.source();
+    feeder = sender.feeder();
   }
 
   /** Returns true if a put or end that has lost by its CLT wins as the server's current state. */
   boolean overrules(LeaseCandidate candidate, DecodedExchange exchange, LevelRules rules) {
     if (!rules.followsServerOrder()
         || !exchange.isCurrent()
-        || differsUntil(candidate, exchange) <= serverTime()) {
+        || differsUntil(candidate, exchange) <= sender.serverTime()) {
       return false;
     }
     // A copy may be outdated: the lease can change after the feeder has read it and before it is
@@ -105,7 +63,7 @@ public final class CurrentStateRule {
       return;
     }
     long until = differsUntil(candidate, exchange);
-    if (until > serverTime()
+    if (until > sender.serverTime()
         && !(reportsConflicts && isFromThisSource(candidate))
         && !isChangedInResync(candidate)
         && hasPropagated(candidate.rivals(), candidate.tombstone())) {
@@ -141,10 +99,6 @@ public final class CurrentStateRule {
             && stored.preferredEnd()
                 == Math.min(end, DhcpTime.end(update.granted(), update.preferred()));
     return isEqual ? 0 : Math.max(end, storedEnd);
-  }
-
-  long serverTime() {
-    return time.second() + ServerClock.secondsAhead(feeder);
   }
 
   private boolean isChangedInResync(LeaseCandidate candidate) {

@@ -84,9 +84,9 @@ public final class ExchangeApplier {
 
   /** Applies an exchange, and returns null if it was accepted in full and has no conflicts. */
   public ItemResult.@Nullable Builder apply(
-      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, CurrentStateRule current) {
+      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, FeederContext sender) {
     try {
-      return apply(prefetcher.get(item, overlay), origin, current);
+      return apply(prefetcher.get(item, overlay), origin, sender);
     } catch (RejectedItemException e) {
       return ItemResult.newBuilder()
           .setOutcome(ItemResult.Outcome.REJECTED)
@@ -96,7 +96,7 @@ public final class ExchangeApplier {
   }
 
   private ItemResult.@Nullable Builder apply(
-      DecodedExchange exchange, ItemOrigin origin, CurrentStateRule current)
+      DecodedExchange exchange, ItemOrigin origin, FeederContext sender)
       throws RejectedItemException {
     if (!exchange.linkName().isEmpty() && links.topology().byName(exchange.linkName()).isEmpty()) {
       throw new RejectedItemException(
@@ -113,7 +113,7 @@ public final class ExchangeApplier {
 
     ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
     if (exchange.leases().isEmpty()) {
-      return current.feeder().hasGuest()
+      return sender.feeder().hasGuest()
           ? staleResult()
           : applyWithoutLeases(exchange, hint, resolver, sizeCheck);
     }
@@ -122,9 +122,10 @@ public final class ExchangeApplier {
             exchange,
             rules,
             resolver,
-            current,
-            new UnseenStateRule(exchange, current, overlay),
-            new GuestRule(exchange, current, overlay, sizeCheck));
+            sender,
+            new CurrentStateRule(sender),
+            new UnseenStateRule(exchange, sender, overlay),
+            new GuestRule(exchange, sender, overlay, sizeCheck));
     List<LeaseDecision> decisions =
         new ExchangePlanner(overlay, links, arbiter, sizeCheck).plan(hint);
     ConflictReporter conflicts =
@@ -137,7 +138,7 @@ public final class ExchangeApplier {
             : null;
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
     if (rules.acceptsGuests()) {
-      decisions.forEach(new TakeoverEvidence(exchange, current, overlay, sizeCheck)::record);
+      decisions.forEach(new TakeoverEvidence(exchange, sender, overlay, sizeCheck)::record);
     }
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
@@ -186,10 +187,6 @@ public final class ExchangeApplier {
 
   private static ItemResult.Builder staleResult() {
     return ItemResult.newBuilder().setOutcome(ItemResult.Outcome.STALE);
-  }
-
-  private static boolean belongsTo(@Nullable Duid client, @Nullable BindingRecord binding) {
-    return binding != null && binding.client().equals(client);
   }
 
   private ItemResult.@Nullable Builder applyDecisions(
@@ -295,7 +292,7 @@ public final class ExchangeApplier {
   private static void addClientBinding(
       Set<BindingRecord> clientBindings, DecodedExchange exchange, LeaseDecision decision) {
     if (decision.holder() != null
-        && belongsTo(exchange.client(), decision.holder())
+        && decision.candidate().isHeldBy(exchange.client())
         && decision.update().involvesClient()) {
       clientBindings.add(decision.holder());
     }
@@ -335,7 +332,7 @@ public final class ExchangeApplier {
       markHolder(decision, exchange.client(), origin);
       return target;
     }
-    if (decision.existing() != null && belongsTo(target.client(), holder)) {
+    if (decision.existing() != null && decision.candidate().isHeldBy(target.client())) {
       overlay.history().onReported(decision.existing());
     }
     granted = periods.put(decision, target.key(), granted);
@@ -465,7 +462,7 @@ public final class ExchangeApplier {
   private void markHolder(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
     if (decision.existing() == null
         || decision.holder() == null
-        || !belongsTo(client, decision.holder())
+        || !decision.candidate().isHeldBy(client)
         || decision.update().operation() == Operation.END) {
       return;
     }

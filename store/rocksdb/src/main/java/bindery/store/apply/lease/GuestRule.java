@@ -15,10 +15,7 @@ import java.util.SortedSet;
  * leases, but takes none from another feeder's client.
  */
 record GuestRule(
-    DecodedExchange exchange,
-    CurrentStateRule current,
-    Overlay overlay,
-    ExchangeSizeCheck sizeCheck) {
+    DecodedExchange exchange, FeederContext sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   // For each length. A prefix with more leases and tombstones inside it is refused.
   private static final int INSIDE_MAX = 1_024;
 
@@ -32,7 +29,7 @@ record GuestRule(
 
   private boolean admitsPut(LeaseCandidate put) {
     // The tombstone that would stop an older grant may have been purged.
-    if (exchange.cltt() < current.time().second() - overlay.retainEndedSeconds()) {
+    if (exchange.cltt() < sender.time().second() - overlay.retainEndedSeconds()) {
       return false;
     }
     Tombstone end = put.tombstone();
@@ -47,17 +44,17 @@ record GuestRule(
 
   // Unlike other feeders, a guest wins neither a tie nor against a CLT in the future.
   private boolean follows(int writer, long cltt) {
-    return writer == current.feeder().getId() || exchange.cltt() > cltt;
+    return writer == sender.feeder().getId() || exchange.cltt() > cltt;
   }
 
   private boolean admitsEnd(LeaseCandidate end, LeaseRecord stored) {
-    if (stored.feeder() == current.feeder().getId()) {
+    if (stored.feeder() == sender.feeder().getId()) {
       // The client may have returned to the owner, and the guest's clock may be ahead.
       return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
     // A journal can have a new grant with the same CLT after the release.
     boolean isLastRow =
-        exchange.isCurrent() || !current.feeder().getGuestOrBuilder().getIsReplaying();
+        exchange.isCurrent() || !sender.feeder().getGuestOrBuilder().getIsReplaying();
     return end.isReleaseBy(exchange.client())
         && (exchange.cltt() > stored.cltt() || (exchange.cltt() == stored.cltt() && isLastRow));
   }
@@ -96,10 +93,10 @@ record GuestRule(
       return true;
     }
     LeaseRecord stored = overlay.binding(holder).indexedLease(key);
-    return stored.feeder() != current.feeder().getId() && isInUse(stored);
+    return stored.feeder() != sender.feeder().getId() && isInUse(stored);
   }
 
   private boolean isInUse(LeaseRecord stored) {
-    return overlay.clocks().mayBeInUse(stored, current.time().second(), overlay.rules());
+    return overlay.clocks().mayBeInUse(stored, sender.time().second(), overlay.rules());
   }
 }

@@ -19,6 +19,7 @@ record LeaseArbiter(
     DecodedExchange exchange,
     LevelRules rules,
     ConflictResolver order,
+    FeederContext sender,
     CurrentStateRule current,
     UnseenStateRule unseen,
     GuestRule guest) {
@@ -57,7 +58,7 @@ record LeaseArbiter(
   }
 
   private boolean isGuest() {
-    return current.feeder().hasGuest();
+    return sender.feeder().hasGuest();
   }
 
   private boolean ownerComesFirst(LeaseCandidate lease) {

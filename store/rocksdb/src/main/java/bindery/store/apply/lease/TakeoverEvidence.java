@@ -14,24 +14,21 @@ import org.jspecify.annotations.Nullable;
  * update that repeats a stored lease shows nothing. Call it before the exchange changes a row.
  */
 record TakeoverEvidence(
-    DecodedExchange exchange,
-    CurrentStateRule current,
-    Overlay overlay,
-    ExchangeSizeCheck sizeCheck) {
+    DecodedExchange exchange, FeederContext sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   void record(LeaseDecision decision) {
     LeaseCandidate lease = decision.candidate();
-    if (current.feeder().hasGuest()) {
+    if (sender.feeder().hasGuest()) {
       recordGuest(decision);
-    } else if (current.feeder().hasCoverage() && decision.applies() && lease.isPut()) {
+    } else if (sender.feeder().hasCoverage() && decision.applies() && lease.isPut()) {
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
-        Guests.onOwnerGrant(current.feeder(), exchange.cltt(), current.time());
+        Guests.onOwnerGrant(sender.feeder(), exchange.cltt(), sender.time());
       }
       boolean isRenewal =
           stored != null && lease.isHeldBy(exchange.client()) && stored.isLive(exchange.cltt());
       if (!isRenewal
           && lease.update().key().kind() == LeaseKey.Kind.PREFIX
-          && Guests.existIn(current.source())) {
+          && Guests.existIn(sender.source())) {
         overlay.addGrantBesideGuest(lease.update().key());
       }
     }
@@ -42,20 +39,20 @@ record TakeoverEvidence(
     LeaseRecord earlier = client == null ? null : earlierLease(decision, client);
     if (client != null && earlier != null) {
       Guests.onServed(
-          current.source(),
-          current.changeGuest(),
+          sender.source(),
+          sender.changeGuest(),
           client,
           earlier.feeder(),
           exchange.copy(),
-          current.time());
+          sender.time());
     }
     LeaseRecord stored = decision.existing();
-    if (!decision.applies() && stored != null && stored.isLive(current.time().second())) {
+    if (!decision.applies() && stored != null && stored.isLive(sender.time().second())) {
       boolean isEnd = decision.update().operation() == Lease.Operation.END;
       if (isEnd
           ? exchange.cltt() >= stored.cltt()
           : (decision.candidate().isPut() && exchange.cltt() > stored.cltt())) {
-        Guests.onRefused(current.changeGuest(), current.time());
+        Guests.onRefused(sender.changeGuest(), sender.time());
       }
     }
   }
@@ -76,8 +73,8 @@ record TakeoverEvidence(
     }
     // A spare without the leases gives each client another prefix, which may even be refused.
     return overlay.binding(new BindingKey(decision.link(), client)).leases().values().stream()
-        .filter(other -> other.isHeldBy(current.source().getId()) && other.cltt() < exchange.cltt())
-        .filter(other -> !Guests.contains(current.source(), other.feeder()))
+        .filter(other -> other.isHeldBy(sender.source().getId()) && other.cltt() < exchange.cltt())
+        .filter(other -> !Guests.contains(sender.source(), other.feeder()))
         .findFirst()
         .orElse(null);
   }

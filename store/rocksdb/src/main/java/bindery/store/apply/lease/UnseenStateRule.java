@@ -19,7 +19,7 @@ import java.util.Objects;
  * <p>That holds for a lease on hold, for one from before a takeover, and for what a guest wrote. It
  * does not hold for a grant in the future, whose time proves nothing. Times are seconds since 2000.
  */
-record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overlay overlay) {
+record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
   // An exchange this close to its server's clock has just happened.
   private static final long FRESH_SECONDS = 60;
   private static final long CLOCK_ERROR_SECONDS = 2;
@@ -52,7 +52,7 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
    */
   boolean endsOlderGrant(LeaseCandidate lease) {
     return overlay.rules().protectsUnseenGrants()
-        && !current.feeder().getSyncOpen()
+        && !sender.feeder().getSyncOpen()
         && lease.update().operation() == Operation.END
         && lease.existing() != null
         && isOlder(lease, lease.existing());
@@ -66,16 +66,16 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
   private boolean isOlder(LeaseCandidate lease, LeaseRecord stored) {
     return (lease.isPut() ? lease.update().granted() : exchange.cltt()) < stored.granted()
         && !isInFuture(stored.granted())
-        && overlay.clocks().mayBeInUse(stored, current.time().second(), overlay.rules())
+        && overlay.clocks().mayBeInUse(stored, sender.time().second(), overlay.rules())
         // Kea reports a release with the CLT of the last grant that it knows.
         && !(lease.isReleaseBy(exchange.client()) && lease.update().endedAt() > stored.granted());
   }
 
   // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
   private boolean isInFuture(long stored) {
-    long serverTime = current.serverTime();
+    long serverTime = sender.serverTime();
     boolean isFresh = Math.abs(exchange.cltt() - serverTime) <= FRESH_SECONDS;
-    long now = isFresh ? serverTime : Math.max(serverTime, current.time().second());
+    long now = isFresh ? serverTime : Math.max(serverTime, sender.time().second());
     return stored > now + CLOCK_ERROR_SECONDS;
   }
 
@@ -88,14 +88,14 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
     return put.isPut()
         && client != null
         && !put.isHeldBy(client)
-        && DhcpTime.end(put.update().granted(), put.update().valid()) > current.serverTime()
+        && DhcpTime.end(put.update().granted(), put.update().valid()) > sender.serverTime()
         && !ReportedEnds.mayInclude(overlay.reader(), put.update().key(), client, exchange.cltt());
   }
 
   private boolean isOnHold(LeaseRecord stored) {
-    int source = current.source().getId();
+    int source = sender.source().getId();
     return overlay.holds().isOnHold(source, stored)
-        || overlay.holds().precedesTakeover(source, current.feeder(), stored);
+        || overlay.holds().precedesTakeover(source, sender.feeder(), stored);
   }
 
   /**
@@ -105,7 +105,7 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
    */
   boolean ownerComesFirst(LeaseCandidate lease, ConflictResolver order) {
     if (!lease.isPut()
-        || !current.feeder().hasCoverage()
+        || !sender.feeder().hasCoverage()
         || DhcpTime.end(lease.update().granted(), lease.update().valid()) <= order.slowerNow()) {
       return false;
     }
@@ -130,10 +130,10 @@ record UnseenStateRule(DecodedExchange exchange, CurrentStateRule current, Overl
   }
 
   private boolean isFromGuest(LeaseRecord lease) {
-    return Guests.contains(current.source(), lease.feeder());
+    return Guests.contains(sender.source(), lease.feeder());
   }
 
   private boolean isFromGuest(Tombstone end) {
-    return end.omittedBy() == null && Guests.contains(current.source(), end.feeder());
+    return end.omittedBy() == null && Guests.contains(sender.source(), end.feeder());
   }
 }

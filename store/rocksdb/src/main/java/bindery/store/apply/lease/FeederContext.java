@@ -1,0 +1,68 @@
+package bindery.store.apply.lease;
+
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Guest;
+import bindery.log.v1.ResyncDifferences;
+import bindery.log.v1.Source;
+import bindery.log.v1.SourceOrBuilder;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.ServerClock;
+
+/**
+ * Gives the lease rules the feeder that sent an item, its source and the cluster time. The rules
+ * record their findings in the feeder's row, which the caller writes. Not thread-safe.
+ */
+public final class FeederContext {
+  private final SourceOrBuilder source;
+  private final Feeder.Builder feeder;
+  private final ClusterTime time;
+  private long guestChanges;
+
+  public FeederContext(SourceOrBuilder source, Feeder.Builder feeder, ClusterTime time) {
+    this.source = source;
+    this.feeder = feeder;
+    this.time = time;
+  }
+
+  /** Returns the context for a dry run of a resync that begins after every stored change. */
+  public static FeederContext forDryRun(Source source, Feeder feeder, ClusterTime time) {
+    Feeder.Builder copy = feeder.toBuilder().setSyncOpen(true).setSyncGeneration(Long.MAX_VALUE);
+    copy.getDifferencesBuilder().setBegan(Long.MAX_VALUE / 2);
+    if (copy.hasGuest()) {
+      copy.getGuestBuilder().clearIsReplaying();
+    }
+    return new FeederContext(source, copy, time);
+  }
+
+  SourceOrBuilder source() {
+    return source;
+  }
+
+  Feeder.Builder feeder() {
+    return feeder;
+  }
+
+  Guest.Builder changeGuest() {
+    guestChanges++;
+    return feeder.getGuestBuilder();
+  }
+
+  ClusterTime time() {
+    return time;
+  }
+
+  /** Returns the time by the clock of the feeder's server, in seconds since 2000. */
+  long serverTime() {
+    return time.second() + ServerClock.secondsAhead(feeder);
+  }
+
+  public void onResyncBegun(long sequence) {
+    feeder.setDifferences(
+        ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
+  }
+
+  /** Returns a number that grows when an exchange changes the feeder's row, even if it has lost. */
+  public long modifications() {
+    return feeder.getDifferencesOrBuilder().getCount() + guestChanges;
+  }
+}
