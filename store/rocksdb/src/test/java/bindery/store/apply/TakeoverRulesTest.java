@@ -155,6 +155,24 @@ final class TakeoverRulesTest {
   }
 
   @Test
+  void releasedGrantOfAServerWhoseClockIsAhead_doesNotReturnWithAnOlderFile() {
+    long lead = 300;
+    long granted = NOW + 10 + lead;
+    hosts.owner.sendWithClock(put(4, granted).item(), granted);
+    hosts.store.setNow(NOW + 20);
+    hosts.owner.sendWithClock(
+        at(4, granted).end(lease(4), EndReason.RELEASED).item(), granted + 10);
+    hosts.owner.sendWithClock(at(7, granted + 10).put(lease(4)).item(), granted + 10);
+    hosts.store.setNow(NOW + 400);
+
+    Feed spare = hosts.takeOver();
+    spare.sendWithClock(BEGIN_SYNC, NOW + 400 + lead);
+    spare.sendWithClock(put(4, granted).copy().item(), NOW + 400 + lead);
+
+    assertThat(hosts.holds(7, lease(4))).isTrue();
+  }
+
+  @Test
   void replayAfterTheClockWasSetBack_endsWithTheLastRow() {
     hosts.owner.send(BEGIN_SYNC);
     hosts.owner.send(put(4, NOW));

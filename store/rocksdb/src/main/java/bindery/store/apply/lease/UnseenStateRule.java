@@ -85,11 +85,12 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
    */
   private boolean restoresLostGrant(LeaseCandidate put) {
     Duid client = exchange.client();
+    long earliestEnd = exchange.cltt() - Math.max(0, sender.serverTime() - sender.time().second());
     return put.isPut()
         && client != null
         && !put.isHeldBy(client)
         && DhcpTime.end(put.update().granted(), put.update().valid()) > sender.serverTime()
-        && !ReportedEnds.mayInclude(overlay.reader(), put.update().key(), client, exchange.cltt());
+        && !ReportedEnds.mayInclude(overlay.reader(), put.update().key(), client, earliestEnd);
   }
 
   private boolean isOnHold(LeaseRecord stored) {
