@@ -251,6 +251,17 @@ final class GuestRulesTest {
   }
 
   @Test
+  void prefixThatTheGuestHasRenewed_passesToItsServersNextClient() {
+    guest.send(put(0, NOW));
+    // Without lease affinity, Kea reports a release as a deletion.
+    guest.send(at(0, NOW).end(lease(0), EndReason.RELEASED).reasonAssumed());
+
+    guest.send(at(7, NOW + 5).put(lease(0)));
+
+    assertThat(hosts.holds(7, lease(0))).isTrue();
+  }
+
+  @Test
   void ownersClients_countAlsoIfTheGuestGivesThemOtherPrefixes() {
     guest.send(at(0, NOW).put(lease(1)));
     guest.send(at(1, NOW).put(lease(7)));
