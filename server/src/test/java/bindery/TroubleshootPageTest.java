@@ -113,6 +113,11 @@ final class TroubleshootPageTest {
         entriesOf("Alert", name).stream()
             .map(entry -> "[" + entry.title() + "](" + entry.link() + ")")
             .toList();
+    // This alert has too many entries for one cell. The table of source warnings links to each.
+    String remedy =
+        name.equals("BinderySourceIncomplete")
+            ? "Look up its label `warning` in [Source warnings](reference/status.md#source-warnings)"
+            : String.join("; ", links);
     return "| <a id=\"%s\"></a>%s | %s | %s | %s | %s |\n"
         .formatted(
             anchor,
@@ -120,7 +125,7 @@ final class TroubleshootPageTest {
             rule.at("/labels/severity").asText(),
             comment.get(0),
             delay.equals("0s") ? "none" : delay,
-            String.join("; ", links));
+            remedy);
   }
 
   private static Set<String> problemNames() throws IOException {
