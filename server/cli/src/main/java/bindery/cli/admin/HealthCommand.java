@@ -178,9 +178,10 @@ public final class HealthCommand extends BaseCommand {
       printMessage("Error: " + server + "node " + response.getNode() + ": " + response.getFault());
     }
     if (!isTerminal) {
-      // Scripts expect a line for each node, and treat any output on standard error as a problem.
+      // Scripts expect a line for each node. JSON has the notes, so they need not be repeated.
+      boolean printsNotes = output.format() == OutputFormat.table;
       ReportedProblem.of(response).stream()
-          .filter(ReportedProblem::needsAttention)
+          .filter(problem -> printsNotes || problem.needsAttention())
           .forEach(problem -> printMessage(problem.toLine(server)));
     }
   }

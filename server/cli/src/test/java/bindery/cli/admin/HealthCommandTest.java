@@ -246,6 +246,29 @@ final class HealthCommandTest {
   }
 
   @Test
+  void health_redirected_printsNotesAndExitsWithZero() {
+    Problem.Builder note =
+        Problem.newBuilder()
+            .setName("unlisted-requestor")
+            .setCause("the cause")
+            .setRemedy("Fix it");
+    second.setHealth(
+        healthy("n2")
+            .addChecks(
+                check("requestors", CheckStatus.Verdict.OK, "").toBuilder().addProblems(note))
+            .build());
+
+    CommandRun run = runHealth("--fail-on-route-risk");
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.err())
+        .isEqualTo(
+            "Note: %s: node n2: requestors: the cause. Fix it [unlisted-requestor]\n",
+            second.address());
+    assertThat(run.out()).doesNotContain("unlisted-requestor");
+  }
+
+  @Test
   void health_problems_printsEachWarningAndKeepsNotesForJson() {
     Problem.Builder problem = Problem.newBuilder().setCause("the cause").setRemedy("Fix it");
     second.setHealth(
