@@ -41,7 +41,7 @@ public final class TableWriter implements AutoCloseable {
    * Creates a table that fits the terminal. The writer is left open.
    *
    * @param columns the terminal width; empty without a terminal
-   * @param abbreviatedColumn the column whose cells may be abbreviated
+   * @param abbreviatedColumn the column whose cells may be abbreviated, or -1 for none
    */
   public TableWriter(
       PrintWriter out, List<String> headings, OptionalInt columns, int abbreviatedColumn) {
@@ -121,8 +121,24 @@ public final class TableWriter implements AutoCloseable {
     }
     if (text.length() <= columns) {
       out.println(text);
+    } else if (abbreviatedColumn == NONE) {
+      printAligned(cells);
     } else {
       printWrapped("", cells);
+    }
+  }
+
+  /** Prints the cells that fit under their headings, and the others on indented lines. */
+  private void printAligned(List<String> cells) {
+    int count = cells.size();
+    while (count > 0 && padded(cells.subList(0, count)).length() > columns) {
+      count--;
+    }
+    if (count == 0) {
+      printWrapped("", cells);
+    } else {
+      out.println(padded(cells.subList(0, count)));
+      printWrapped(INDENT, cells.subList(count, cells.size()));
     }
   }
 

@@ -71,6 +71,29 @@ final class TextFormattingTest {
   }
 
   @Test
+  void table_rowsWiderThanTheTerminal_stayUnderTheirHeadings() {
+    StringWriter text = new StringWriter();
+    List<String> headings =
+        List.of("REQUESTOR", "LAST QUERY", "NODE", "BINDINGS", "OUTCOME", "QUERY");
+    try (TableWriter table =
+        new TableWriter(new PrintWriter(text), headings, OptionalInt.of(80), -1)) {
+      String time = "2026-03-17T13:58:12Z";
+      table.row(List.of("2001:db8:ff::7", time, "n1", "2", "answered", "link 2001:db8::1 (tcp)"));
+      table.row(List.of("::1", time, "n2", "0", "empty", "link 2001:db8:1::1 (tcp)"));
+    }
+
+    assertThat(text.toString())
+        .isEqualTo(
+            """
+            REQUESTOR       LAST QUERY            NODE  BINDINGS  OUTCOME   QUERY
+            2001:db8:ff::7  2026-03-17T13:58:12Z  n1    2         answered
+                link 2001:db8::1 (tcp)
+            ::1             2026-03-17T13:58:12Z  n2    0         empty
+                link 2001:db8:1::1 (tcp)
+            """);
+  }
+
+  @Test
   void table_noRows_printsNothing() {
     StringWriter text = new StringWriter();
     new TableWriter(new PrintWriter(text), List.of("A", "B")).close();

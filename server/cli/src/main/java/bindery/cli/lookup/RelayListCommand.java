@@ -51,9 +51,6 @@ final class RelayListCommand extends LookupCommand {
       case json -> printJson(response);
     }
     out().flush();
-    if (response.getRelaysCount() == 0) {
-      printMessage("no binding came through a relay");
-    }
     if (response.getLastQueriesCount() == 0 && response.getUnreachableNodesCount() == 0) {
       printMessage("no leasequery has ended since the nodes started");
     }

@@ -14,6 +14,8 @@ import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeaseHolder;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeasesResponse;
+import bindery.v1.ListRelaysRequest;
+import bindery.v1.ListRelaysResponse;
 import bindery.v1.LookupGrpc;
 import bindery.v1.LookupSummary;
 import bindery.v1.UnknownInterval;
@@ -68,6 +70,7 @@ final class LookupCommandsTest {
   private volatile FindLeasesRequest lastFind = FindLeasesRequest.getDefaultInstance();
   private volatile Consumer<StreamObserver<LeasesResponse>> script = StreamObserver::onCompleted;
   private volatile LeaseHistoryResponse history = LeaseHistoryResponse.getDefaultInstance();
+  private volatile ListRelaysResponse relays = ListRelaysResponse.getDefaultInstance();
   private final Server node;
 
   LookupCommandsTest() throws IOException {
@@ -101,6 +104,12 @@ final class LookupCommandsTest {
       out.onNext(history);
       out.onCompleted();
     }
+
+    @Override
+    public void listRelays(ListRelaysRequest request, StreamObserver<ListRelaysResponse> out) {
+      out.onNext(relays);
+      out.onCompleted();
+    }
   }
 
   @AfterEach
@@ -123,6 +132,22 @@ final class LookupCommandsTest {
           out.onNext(LeasesResponse.newBuilder().setSummary(summary).build());
           out.onCompleted();
         };
+  }
+
+  @Test
+  void relayList_withoutRelayData_doesNotDenyThatClientsUseRelays() {
+    relays =
+        ListRelaysResponse.newBuilder()
+            .setBindings(60)
+            .setSummary(LookupSummary.getDefaultInstance())
+            .build();
+
+    CommandRun run = run("relay", "list");
+
+    assertThat(run.exit()).as(run.err()).isZero();
+    assertThat(run.err())
+        .contains("relay data is stored for 0 of 60 bindings")
+        .doesNotContain("came through a relay");
   }
 
   @Test
