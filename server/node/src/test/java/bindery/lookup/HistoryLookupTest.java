@@ -109,7 +109,7 @@ final class HistoryLookupTest {
           FindLeasesRequest.newBuilder().setValue("2001:db8:a::7").build(),
           LookupFixture.CALLER,
           response -> warnings.addAll(response.getSummary().getWarningsList()));
-      assertThat(warnings).singleElement().asString().contains("has been silent since");
+      assertThat(warnings).singleElement().asString().contains("has been disconnected since");
     }
   }
 

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "Exit codes: 0 complete, 6 leases may be missing because a source is silent or in its first resync, or because Kea cannot load them.",
+      "Exit codes: 0 complete, 6 leases may be missing because a source is disconnected, silent or in its first resync, or because Kea cannot load them.",
       "",
       "Example: bindery lease export leases.csv --server n2",
       "         bindery lease export leases6.csv -o kea-csv --source kea1 --kea-config kea-dhcp6.conf"

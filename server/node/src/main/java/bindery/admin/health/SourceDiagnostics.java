@@ -73,9 +73,10 @@ public final class SourceDiagnostics {
         // A stopped feeder explains every other warning of its source.
         String text =
             view.isSilent(source) || activity.isDisconnected(source)
-                ? "source %s has been silent since %s, so later grants and renewals are missing"
+                ? "source %s has been %s since %s, so later grants and renewals are missing"
                     .formatted(
                         source.getName(),
+                        view.isSilent(source) ? "silent" : "disconnected",
                         Instant.ofEpochSecond(view.lastContact(source).unixSeconds()))
                 : warning.summary() + ", so this result may lack leases (see bindery status)";
         texts.computeIfAbsent(source.getName(), unused -> new LinkedHashSet<>()).add(text);

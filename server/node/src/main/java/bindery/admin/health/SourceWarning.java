@@ -130,7 +130,8 @@ public record SourceWarning(
         "duplicate-feeder",
         Missing.LEASES,
         "To make the guest or waiting feeder the owner, stop the other feeder, and reload the remaining one"
-            + " (systemctl reload). If it is on a copied host, stop it instead; for a guest, then run"
+            + " (systemctl reload). If the guest or waiting feeder is on a copied host, stop that"
+            + " feeder instead. After you have stopped a guest, run"
             + " bindery source remove-feeder {source} GUEST, and reload the owner"),
     /** The certificate of a long-running feeder expires soon. */
     CERTIFICATE(

@@ -113,6 +113,16 @@ final class SourceDiagnosticsTest {
   }
 
   @Test
+  void duplicateFeeder_remedy_namesTheFeederToStop() {
+    SourceWarning warning =
+        SourceWarning.of(SourceWarning.Kind.DUPLICATE_FEEDER, List.of("kea"), "f", "", "");
+
+    assertThat(warning.remedy())
+        .contains("If the guest or waiting feeder is on a copied host, stop that feeder instead")
+        .contains("bindery source remove-feeder kea GUEST");
+  }
+
+  @Test
   void certificateOfALongRunningFeeder_warns30DaysBeforeItExpires() {
     FeederConnection.Builder connection = connect("192.0.2.1");
     connection.setCertificateEndSeconds(QueryStoreFixture.NOW + Duration.ofDays(31).toSeconds());
