@@ -13,6 +13,7 @@
   <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId></dependency>

@@ -13,9 +13,10 @@
   <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId></dependency>
     <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
@@ -23,6 +24,7 @@
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><type>test-jar</type></dependency>
+    <!-- The tests feed a node with the real feeder. -->
+    <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

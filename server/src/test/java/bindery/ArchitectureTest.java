@@ -99,7 +99,7 @@ final class ArchitectureTest {
           uses("console", "model base store raft metric tls http leasequery lookup admin"),
           uses(
               "node",
-              "model base wire store raft metric tls http logging apiclient kea query leasequery grpc feed watch lookup console admin"),
+              "model base wire store raft metric tls http logging apiclient query leasequery grpc feed watch lookup console admin"),
           // server/cli
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.FreePorts;
 import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
+import bindery.cli.node.KeaHaPlugin;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.UnreachableException;
@@ -114,12 +115,7 @@ final class BackgroundTasksTest {
   @Tag("slow")
   void tailer_everyTaskThrows_keepsFeedingUntilItsStreamLosesATimer() throws Exception {
     Set<String> tasks =
-        Set.of(
-            "feed-progress",
-            "cluster-level",
-            "kea-links",
-            "kea-probe",
-            "source-changes");
+        Set.of("feed-progress", "cluster-level", "kea-links", "kea-probe", "source-changes");
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         BackgroundRunner thread = new BackgroundRunner("tailer")) {
@@ -207,6 +203,6 @@ final class BackgroundTasksTest {
             directory.resolve("bindery.yaml"),
             "tls: { ca: %s, cert: %s, key: %s }\n"
                 .formatted(tls.ca(), tls.certificate(), tls.key()));
-    return new ConfigSource(flags, Map.of(), file);
+    return new ConfigSource(flags, Map.of(), file, KeaHaPlugin.INSTANCE);
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.cli.node.KeaHaPlugin;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.released.Released;
 import java.nio.file.Files;
@@ -52,7 +53,9 @@ final class MetricsKeptTest {
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
         SingleNodeCluster node =
             SingleNodeCluster.start(
-                directory, Map.of("kea-ha.listen", listen, "kea-ha.urls", kea.uri().toString()))) {
+                directory,
+                Map.of("kea-ha.listen", listen, "kea-ha.urls", kea.uri().toString()),
+                KeaHaPlugin.INSTANCE)) {
       System.gc(); // jvm_memory_pool_allocated_bytes_total appears only after a collection
       await()
           .pollInterval(Duration.ofMillis(100)) // each poll renders and parses all metrics

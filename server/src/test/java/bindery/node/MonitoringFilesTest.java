@@ -7,6 +7,7 @@ import bindery.Checkout;
 import bindery.FreePorts;
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
+import bindery.cli.node.KeaHaPlugin;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.tls.TlsFiles;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -69,7 +70,8 @@ final class MonitoringFilesTest {
                     "tls.cert", tls.certificate().toString(),
                     "tls.key", tls.key().toString(),
                     "kea-ha.listen", listen,
-                    "kea-ha.urls", kea.uri().toString()))) {
+                    "kea-ha.urls", kea.uri().toString()),
+                KeaHaPlugin.INSTANCE)) {
       node.registerSource("kea");
       // The metric of problems has a series only while there is one.
       Files.writeString(tls.certificate(), "not a certificate");

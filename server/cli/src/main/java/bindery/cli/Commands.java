@@ -31,6 +31,7 @@ import bindery.cli.feed.FeedKeaCsvCommand;
 import bindery.cli.feed.FeedKeaHaCommand;
 import bindery.cli.lookup.LookupCommands;
 import bindery.cli.node.DevCommand;
+import bindery.cli.node.KeaHaPlugin;
 import bindery.cli.node.NodeCommand;
 import bindery.cli.node.RecoverCommand;
 import bindery.cli.node.SkipEntryCommand;
@@ -100,10 +101,14 @@ public final class Commands {
       CommandLine root, Invocation invocation, EnvDefaultProvider defaults) {
     // Each step knows more names than the one before, and loads more classes.
     return defaults.unknownVariableWarnings(root, Set.of()).isEmpty()
-            || defaults.unknownVariableWarnings(root, NodeSettings.environmentVariables()).isEmpty()
+            || defaults.unknownVariableWarnings(root, nodeVariables()).isEmpty()
         ? List.of()
         : defaults.unknownVariableWarnings(
-            buildTree(invocation, defaults, name -> true), NodeSettings.environmentVariables());
+            buildTree(invocation, defaults, name -> true), nodeVariables());
+  }
+
+  private static Set<String> nodeVariables() {
+    return NodeSettings.environmentVariables(KeaHaPlugin.INSTANCE);
   }
 
   private static CommandLine buildTree(

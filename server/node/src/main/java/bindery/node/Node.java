@@ -25,8 +25,6 @@ import bindery.feed.FeedService;
 import bindery.feed.SessionRegistry;
 import bindery.grpc.ApiServer;
 import bindery.http.HttpListener;
-import bindery.kea.ha.HaConnector;
-import bindery.kea.ha.options.HaOptions;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.LeasequeryPorts;
 import bindery.leasequery.LeasequeryServer;
@@ -42,6 +40,7 @@ import bindery.lookup.LookupService;
 import bindery.model.FutureFailure;
 import bindery.node.config.ConfigReloader;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.EmbeddedFeeder;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
@@ -66,7 +65,7 @@ import org.slf4j.LoggerFactory;
  * Runs one Bindery node: starts its components in order and stops them in reverse.
  *
  * <p>HTTP starts first and stops last, so that health checks are answered throughout. The replica
- * and its store follow, then the leasequery server, the API and the Kea endpoint. After a fatal
+ * and its store follow, then the leasequery server, the API and the embedded feeder. After a fatal
  * error in any component the process exits, and the service manager restarts it from the state on
  * disk.
  */
@@ -77,7 +76,7 @@ public final class Node implements AutoCloseable {
       ApiServer.CLOSE_TIMEOUT
           .plus(Replica.CLOSE_TIMEOUT)
           .plus(HttpListener.CLOSE_TIMEOUT)
-          .plus(HaConnector.CLOSE_TIMEOUT);
+          .plus(EmbeddedFeeder.CLOSE_TIMEOUT);
 
   /** The time allowed from a fatal error to process exit: the sum of all close timeouts. */
   static final Duration FATAL_STOP_TIMEOUT =
@@ -117,7 +116,7 @@ public final class Node implements AutoCloseable {
   private final NodeHealth health = new NodeHealth(state::get);
   private volatile @Nullable NodeTls tls;
   private volatile @Nullable LeasequeryServer leasequeryServer;
-  private volatile @Nullable EmbeddedKeaConnector keaConnector;
+  private volatile @Nullable EmbeddedFeeder embeddedFeeder;
 
   private Node(ConfigSource source, NodeConfig config) {
     this.source = source;
@@ -185,7 +184,7 @@ public final class Node implements AutoCloseable {
     LeasequeryServer leasequery = startLeasequery(ports, options, replica);
     problems.monitor(watchRequestors(replica, leasequery));
     startApi(replica, leasequery, nodeTls);
-    startKeaConnector(nodeTls);
+    startFeeder(nodeTls);
     if (!state.compareAndSet(State.STARTING, State.SERVING)) {
       throw startAborted();
     }
@@ -321,32 +320,20 @@ public final class Node implements AutoCloseable {
             replica::collectLastQueries));
   }
 
-  private void startKeaConnector(Optional<NodeTls> nodeTls) throws IOException {
-    if (config.keaHa().isEmpty()) {
-      return;
+  private void startFeeder(Optional<NodeTls> nodeTls) throws IOException {
+    Optional<EmbeddedFeeder> started =
+        source
+            .plugin()
+            .start(config, nodeTls.map(NodeTls::apiClientSecurity).orElse(null), metrics);
+    if (started.isPresent()) {
+      embeddedFeeder = add(started.get());
     }
-    List<String> problems = new ArrayList<>();
-    HaOptions options =
-        config
-            .keaHa()
-            .get()
-            .options(config.identity().node(), config.identity().dataDirectory(), problems);
-    if (!problems.isEmpty()) {
-      throw new IOException(String.join("; ", problems));
-    }
-    keaConnector =
-        add(
-            EmbeddedKeaConnector.start(
-                options,
-                config.get(NodeSettings.API_LISTEN),
-                nodeTls.map(NodeTls::apiClientSecurity).orElse(null),
-                metrics));
   }
 
   /** Starts a reconciliation with Kea, if this node has a listener for Kea. Thread-safe. */
   public void reload() {
-    EmbeddedKeaConnector connector = keaConnector;
-    if (connector == null || !connector.requestReconciliation()) {
+    EmbeddedFeeder feeder = embeddedFeeder;
+    if (feeder == null || !feeder.requestReconciliation()) {
       LOG.info(
           "event=reload_ignored this node has no running listener for Kea, so there is nothing to"
               + " reconcile; a reload does not read the configuration");
@@ -381,9 +368,9 @@ public final class Node implements AutoCloseable {
     if (nodeTls != null) {
       warnings.addAll(nodeTls.warnings());
     }
-    EmbeddedKeaConnector connector = keaConnector;
-    if (connector != null) {
-      connector.failure().ifPresent(warnings::add);
+    EmbeddedFeeder feeder = embeddedFeeder;
+    if (feeder != null) {
+      feeder.failure().ifPresent(warnings::add);
     }
     warnings.addAll(health.warnings());
     return warnings;

@@ -2,6 +2,7 @@ package bindery.node.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.cli.node.KeaHaPlugin;
 import bindery.released.Released;
 import bindery.released.RetiredFeature;
 import java.io.IOException;
@@ -23,7 +24,8 @@ final class ConfigurationKeptTest {
     String text = sample.replaceAll("(?m)^( *)#([a-z])", "$1$2");
     Path file = Files.writeString(directory.resolve("bindery.yaml"), text);
     try {
-      var unused = NodeConfig.load(Map.of("insecure", "true"), Map.of(), file);
+      var unused =
+          NodeConfig.load(Map.of("insecure", "true"), Map.of(), file, KeaHaPlugin.INSTANCE);
       return List.of();
     } catch (ConfigException e) {
       return e.problems();

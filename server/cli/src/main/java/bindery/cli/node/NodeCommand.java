@@ -87,7 +87,7 @@ public final class NodeCommand extends BaseCommand {
   public static CommandLine create() {
     CommandLine line = new CommandLine(new NodeCommand());
     CommandSpec spec = line.getCommandSpec();
-    for (Setting<?> setting : NodeSettings.all()) {
+    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
       String defaultHelp =
           setting.defaultText() == null ? "" : " Default: " + setting.defaultText() + ".";
       spec.addOption(
@@ -105,7 +105,7 @@ public final class NodeCommand extends BaseCommand {
   @Override
   public Integer call() {
     if (printSample) {
-      out().print(SampleConfig.generate());
+      out().print(SampleConfig.generate(KeaHaPlugin.INSTANCE));
       out().flush();
       return 0;
     }
@@ -113,7 +113,7 @@ public final class NodeCommand extends BaseCommand {
       printMessage(describeCheckedInput());
     }
     NodeConfig loaded;
-    ConfigSource source = new ConfigSource(flags(), System.getenv(), config);
+    ConfigSource source = new ConfigSource(flags(), System.getenv(), config, KeaHaPlugin.INSTANCE);
     try {
       loaded = source.load();
     } catch (ConfigException e) {
@@ -214,7 +214,7 @@ public final class NodeCommand extends BaseCommand {
 
   private Map<String, String> flags() {
     Map<String, String> flags = new HashMap<>();
-    for (Setting<?> setting : NodeSettings.all()) {
+    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
       String text = commandLine().getCommandSpec().findOption(setting.flag()).getValue();
       if (text != null) {
         flags.put(setting.key(), text);

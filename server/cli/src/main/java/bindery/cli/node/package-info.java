@@ -1,4 +1,7 @@
-/** The commands that run a node, or work on a snapshot or a stopped node's data directory. */
+/**
+ * The commands that run a node, or work on a snapshot or a stopped node's data directory. {@code
+ * KeaHaPlugin} connects Kea's HA connector to a node.
+ */
 @NullMarked
 package bindery.cli.node;
 

@@ -19,6 +19,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
@@ -45,15 +46,15 @@ final class ConfigFileParser {
   // Keys without a value, which Jackson reports as an empty string.
   private final Set<String> blankKeys = new HashSet<>();
 
-  private ConfigFileParser(Path file, ConfigProblems problems) {
+  private ConfigFileParser(Path file, List<Setting<?>> known, ConfigProblems problems) {
     this.file = file;
     this.problems = problems;
-    NodeSettings.all().forEach(setting -> settings.put(setting.key(), setting));
+    known.forEach(setting -> settings.put(setting.key(), setting));
   }
 
   /** Returns the values by key. Unreadable entries are added to {@code problems} and omitted. */
-  static Map<String, String> read(Path file, ConfigProblems problems) {
-    ConfigFileParser reader = new ConfigFileParser(file, problems);
+  static Map<String, String> read(Path file, List<Setting<?>> known, ConfigProblems problems) {
+    ConfigFileParser reader = new ConfigFileParser(file, known, problems);
     reader.read();
     return reader.values;
   }

@@ -6,7 +6,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Collects all problems in a configuration, so that they are reported together. */
-final class ConfigProblems {
+public final class ConfigProblems {
   /** Thrown for a value with invalid parts; each error states what was expected. */
   static final class InvalidValueException extends IllegalArgumentException {
     private final transient List<String> errors;
@@ -23,7 +23,7 @@ final class ConfigProblems {
 
   private final List<String> found = new ArrayList<>();
 
-  void add(String problem) {
+  public void add(String problem) {
     found.add(problem);
   }
 
@@ -73,7 +73,7 @@ final class ConfigProblems {
    *
    * @throws InvalidValueException with the errors of all items that the reader rejected
    */
-  static void readList(String text, Consumer<String> reader) {
+  public static void readList(String text, Consumer<String> reader) {
     ConfigProblems problems = new ConfigProblems();
     for (String part : text.split(",", -1)) {
       problems.collect(part.strip(), () -> reader.accept(part));

@@ -7,16 +7,29 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Holds a node's flags (by option key), environment and optional file, for reloading. */
+/**
+ * Holds a node's flags (by option key), environment and optional file, for reloading.
+ *
+ * @param plugin declares the options of the embedded feeder, and starts it
+ */
 public record ConfigSource(
-    Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
+    Map<String, String> flags,
+    Map<String, String> environment,
+    @Nullable Path file,
+    FeederPlugin plugin) {
   public ConfigSource {
     flags = Map.copyOf(flags);
     environment = Map.copyOf(environment);
   }
 
+  /** Creates the source of a node that cannot run a feeder. */
+  public ConfigSource(
+      Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
+    this(flags, environment, file, FeederPlugin.NONE);
+  }
+
   public NodeConfig load() throws ConfigException {
-    return NodeConfig.load(flags, environment, file);
+    return NodeConfig.load(flags, environment, file, plugin);
   }
 
   boolean isFileMissing() {

@@ -24,7 +24,7 @@ final class ConfigValidator {
 
   private ConfigValidator() {}
 
-  static void check(ConfigValues values, ConfigProblems problems) {
+  static void check(ConfigValues values, FeederPlugin plugin, ConfigProblems problems) {
     checkMembers(values, problems);
     TlsConfig.checkConfig(values, problems);
     boolean isSecure = TlsConfig.isConfigured(values);
@@ -43,9 +43,9 @@ final class ConfigValidator {
               + LeasequerySettings.TLS_LISTEN.key()
               + ", which is not set (expected an address such as [::]:5473)");
     }
-    checkPorts(values, problems);
+    checkPorts(values, plugin, problems);
     checkOutputMemory(values, problems);
-    KeaHaConfig.check(values, problems);
+    plugin.check(values, problems);
   }
 
   private static void checkOutputMemory(ConfigValues values, ConfigProblems problems) {
@@ -67,7 +67,7 @@ final class ConfigValidator {
     }
   }
 
-  static List<String> warnings(ConfigValues values) {
+  static List<String> warnings(ConfigValues values, FeederPlugin plugin) {
     List<String> warnings = new ArrayList<>();
     if (LeasequeryLimits.isBelowRecommended(values.get(LeasequerySettings.DATA_TIMEOUT))) {
       warnings.add("leasequery.data-timeout is below 30s, which is not recommended (RFC 5460 5.6)");
@@ -94,7 +94,7 @@ final class ConfigValidator {
           "leasequery.barrier-timeout is shorter than a leader election can take (twice"
               + " raft.election-timeout), so queries will be refused during an election");
     }
-    warnings.addAll(KeaHaConfig.warnings(values));
+    warnings.addAll(plugin.warnings(values));
     if (!ListenAddress.HAS_IPV6
         && values.get(LeasequerySettings.LISTEN).getAddress().isAnyLocalAddress()) {
       warnings.add(
@@ -200,20 +200,23 @@ final class ConfigValidator {
         });
   }
 
-  private static void checkPorts(ConfigValues values, ConfigProblems problems) {
+  private static void checkPorts(
+      ConfigValues values, FeederPlugin plugin, ConfigProblems problems) {
     Map<Integer, String> keyByPort = new HashMap<>();
     try {
       keyByPort.put(raftListen(values).getPort(), raftSetting(values).key());
     } catch (IllegalArgumentException e) {
       keyByPort.clear(); // reported by checkMembers
     }
-    for (Setting<InetSocketAddress> setting :
-        List.of(
-            NodeSettings.API_LISTEN,
-            NodeSettings.HTTP_LISTEN,
-            LeasequerySettings.LISTEN,
-            LeasequerySettings.TLS_LISTEN,
-            KeaHaSettings.LISTEN)) {
+    List<Setting<InetSocketAddress>> listeners =
+        new ArrayList<>(
+            List.of(
+                NodeSettings.API_LISTEN,
+                NodeSettings.HTTP_LISTEN,
+                LeasequerySettings.LISTEN,
+                LeasequerySettings.TLS_LISTEN));
+    listeners.addAll(plugin.listenSettings());
+    for (Setting<InetSocketAddress> setting : listeners) {
       InetSocketAddress address = values.find(setting);
       if (address != null && address.getPort() != 0) {
         String other = keyByPort.put(address.getPort(), setting.key());

@@ -3,6 +3,7 @@ package bindery.node.config;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the parsed value of every node option. A flag takes precedence over the environment, then
  * the file, then the default.
  */
-final class ConfigValues {
+public final class ConfigValues {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> origins = new HashMap<>();
   private final Set<String> explicitKeys = new HashSet<>();
@@ -23,10 +24,12 @@ final class ConfigValues {
       Map<String, String> flags,
       Map<String, String> environment,
       @Nullable Path file,
+      List<Setting<?>> settings,
       ConfigProblems problems) {
-    Map<String, String> fromFile = file == null ? Map.of() : ConfigFileParser.read(file, problems);
+    Map<String, String> fromFile =
+        file == null ? Map.of() : ConfigFileParser.read(file, settings, problems);
     ConfigValues result = new ConfigValues();
-    for (Setting<?> setting : NodeSettings.all()) {
+    for (Setting<?> setting : settings) {
       String flag = flags.get(setting.key());
       String variable = environment.get(setting.environmentVariable());
       String inFile = fromFile.get(setting.key());
@@ -68,17 +71,17 @@ final class ConfigValues {
     return value;
   }
 
-  boolean isSet(Setting<?> setting) {
+  public boolean isSet(Setting<?> setting) {
     return explicitKeys.contains(setting.key());
   }
 
   /** Returns the flag, variable or file key that set the option, for error messages. */
-  String origin(Setting<?> setting) {
+  public String origin(Setting<?> setting) {
     return origins.getOrDefault(setting.key(), setting.key());
   }
 
   @SuppressWarnings("unchecked") // each value was put by its own setting's parser
-  <T> @Nullable T find(Setting<T> setting) {
+  public <T> @Nullable T find(Setting<T> setting) {
     return (T) values.get(setting.key());
   }
 }

@@ -25,10 +25,12 @@ public final class NodeConfig {
       List.of(LeasequerySettings.REQUESTORS, LeasequerySettings.PROXIES);
 
   private final ConfigValues values;
+  private final FeederPlugin plugin;
   private final ReplicaOptions.MemberIdentity identity;
 
-  private NodeConfig(ConfigValues values, Map<String, String> environment) {
+  private NodeConfig(ConfigValues values, FeederPlugin plugin, Map<String, String> environment) {
     this.values = values;
+    this.plugin = plugin;
     identity = readIdentity(values, environment);
   }
 
@@ -74,8 +76,19 @@ public final class NodeConfig {
     return all;
   }
 
+  /** Loads the configuration of a node that cannot run a feeder. */
   public static NodeConfig load(
       Map<String, String> flags, Map<String, String> environment, @Nullable Path file)
+      throws ConfigException {
+    return load(flags, environment, file, FeederPlugin.NONE);
+  }
+
+  /** Loads the node's own options and those of the plugin. */
+  public static NodeConfig load(
+      Map<String, String> flags,
+      Map<String, String> environment,
+      @Nullable Path file,
+      FeederPlugin plugin)
       throws ConfigException {
     ConfigProblems problems = new ConfigProblems();
     ConfigValues values =
@@ -83,12 +96,13 @@ public final class NodeConfig {
             file == null ? withLoopbackDefault(flags, environment) : flags,
             environment,
             file,
+            NodeSettings.all(plugin),
             problems);
-    ConfigValidator.check(values, problems);
+    ConfigValidator.check(values, plugin, problems);
     if (!problems.isEmpty()) {
       throw new ConfigException(problems.list());
     }
-    return new NodeConfig(values, environment);
+    return new NodeConfig(values, plugin, environment);
   }
 
   private static ReplicaOptions.MemberIdentity readIdentity(
@@ -138,19 +152,15 @@ public final class NodeConfig {
     return Feed.of(values);
   }
 
-  public Optional<KeaHaConfig> keaHa() {
-    return KeaHaConfig.of(values);
-  }
-
   /** Returns one sentence per setting that is allowed but not recommended. */
   public List<String> warnings() {
-    return ConfigValidator.warnings(values);
+    return ConfigValidator.warnings(values, plugin);
   }
 
   /** Returns whether the two differ in an option that takes effect only at the next start. */
   boolean needsRestartFor(NodeConfig other) {
     return !feed().equals(other.feed())
-        || NodeSettings.all().stream()
+        || NodeSettings.all(plugin).stream()
             .anyMatch(each -> !RELOADED.contains(each) && !find(each).equals(other.find(each)));
   }
 
@@ -162,9 +172,7 @@ public final class NodeConfig {
             files ->
                 problems.addAll(
                     TlsConfig.problems(files, identity.cluster(), identity.node(), validity)));
-    var unused =
-        keaHa()
-            .map(endpoint -> endpoint.options(identity.node(), identity.dataDirectory(), problems));
+    problems.addAll(plugin.fileProblems(this));
     return problems;
   }
 

@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Declares the node options. The {@code tls}, {@code leasequery} and {@code kea-ha} sections have
- * their own classes.
+ * Declares the node options. The {@code tls} and {@code leasequery} sections have their own
+ * classes, and a {@link FeederPlugin} declares the {@code kea-ha} section.
  */
 public final class NodeSettings {
   private static final SettingGroup GROUP = new SettingGroup();
@@ -200,15 +200,16 @@ public final class NodeSettings {
 
   private NodeSettings() {}
 
-  /** Returns all options, in the order of the sample file. */
-  public static List<Setting<?>> all() {
-    return Stream.of(GROUP, TlsSettings.GROUP, LeasequerySettings.GROUP, KeaHaSettings.GROUP)
-        .flatMap(group -> group.all().stream())
+  /** Returns all options, including those of the plugin, in the order of the sample file. */
+  public static List<Setting<?>> all(FeederPlugin plugin) {
+    return Stream.of(
+            GROUP.all(), TlsSettings.GROUP.all(), LeasequerySettings.GROUP.all(), plugin.settings())
+        .flatMap(List::stream)
         .sorted(Comparator.comparingInt(each -> SECTIONS.indexOf(each.key().split("\\.", 2)[0])))
         .toList();
   }
 
-  public static Set<String> environmentVariables() {
-    return all().stream().map(Setting::environmentVariable).collect(Collectors.toSet());
+  public static Set<String> environmentVariables(FeederPlugin plugin) {
+    return all(plugin).stream().map(Setting::environmentVariable).collect(Collectors.toSet());
   }
 }

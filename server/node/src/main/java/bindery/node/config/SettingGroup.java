@@ -4,14 +4,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates and lists the options of one class, so that declaring an option also registers it. */
-final class SettingGroup {
+public final class SettingGroup {
   private final List<Setting<?>> settings = new ArrayList<>();
 
-  <T> Setting<T> of(String key, SettingType<T> type, String defaultText, String help) {
+  public <T> Setting<T> of(String key, SettingType<T> type, String defaultText, String help) {
     return add(new Setting<>(key, type, defaultText, defaultText, help));
   }
 
-  <T> Setting<T> withoutDefault(String key, SettingType<T> type, String example, String help) {
+  public <T> Setting<T> withoutDefault(
+      String key, SettingType<T> type, String example, String help) {
     return add(new Setting<>(key, type, null, example, help));
   }
 
@@ -21,7 +22,7 @@ final class SettingGroup {
   }
 
   /** Returns the options in the order of their declaration. */
-  List<Setting<?>> all() {
+  public List<Setting<?>> all() {
     return List.copyOf(settings);
   }
 }

@@ -31,7 +31,7 @@ import java.util.function.Function;
  */
 public record SettingType<T>(String expected, Shape shape, Function<String, T> parser) {
   /** The YAML structure of a value. A plain string is accepted for every shape. */
-  enum Shape {
+  public enum Shape {
     SCALAR,
     LIST,
     /** A list of scalars and objects. */
@@ -52,7 +52,8 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   static final SettingType<Path> DIRECTORY =
       new SettingType<>("a directory path", SettingType::parsePath);
 
-  static final SettingType<Path> FILE = new SettingType<>("a file path", SettingType::parsePath);
+  public static final SettingType<Path> FILE =
+      new SettingType<>("a file path", SettingType::parsePath);
 
   static final SettingType<Duration> TIMEOUT = duration("10ms", "1d");
 
@@ -78,7 +79,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   static final SettingType<Boolean> BOOLEAN =
       new SettingType<>("true or false", SettingType::parseBoolean);
 
-  static final SettingType<InetSocketAddress> LISTEN_ADDRESS =
+  public static final SettingType<InetSocketAddress> LISTEN_ADDRESS =
       new SettingType<>(
           "ADDRESS:PORT such as 127.0.0.1:5470 or [::]:547", SettingType::parseEndpoint);
 
@@ -122,7 +123,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
           SettingType::parseHiddenOptions);
 
   /** Returns a type that accepts the lower-case names of an enum's constants. */
-  static <E extends Enum<E>> SettingType<E> choice(Class<E> type) {
+  public static <E extends Enum<E>> SettingType<E> choice(Class<E> type) {
     E[] values = type.getEnumConstants();
     List<String> names = Arrays.stream(values).map(v -> v.name().toLowerCase(Locale.ROOT)).toList();
     return new SettingType<>(
@@ -137,7 +138,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   }
 
   /** Returns a duration type with inclusive bounds. */
-  static SettingType<Duration> duration(String min, String max) {
+  public static SettingType<Duration> duration(String min, String max) {
     Duration from = parseDuration(min);
     Duration to = parseDuration(max);
     return new SettingType<>(
@@ -163,7 +164,7 @@ public record SettingType<T>(String expected, Shape shape, Function<String, T> p
   }
 
   /** Returns an integer type with inclusive bounds. */
-  static SettingType<Integer> count(Integer min, Integer max) {
+  public static SettingType<Integer> count(Integer min, Integer max) {
     return new SettingType<>(
         "a number from " + min + " to " + max, text -> checkRange(parseInt(text), min, max));
   }

@@ -2,7 +2,8 @@
  * Declares, reads and validates a node's settings.
  *
  * <p>{@code NodeSettings} declares each setting once. {@code ConfigValues} takes values from flags,
- * environment, file and defaults, and reports all problems together.
+ * environment, file and defaults, and reports all problems together. A {@code FeederPlugin} adds
+ * the settings of a feeder that runs inside the node.
  */
 @NullMarked
 package bindery.node.config;

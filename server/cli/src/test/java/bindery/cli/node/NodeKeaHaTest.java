@@ -1,4 +1,4 @@
-package bindery.node;
+package bindery.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,8 +11,11 @@ import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.kea.ha.FakeKeaHaServer;
+import bindery.kea.ha.HaConnector;
 import bindery.model.HostPort;
+import bindery.node.Node;
 import bindery.node.config.ConfigSource;
+import bindery.node.config.EmbeddedFeeder;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.v1.Link;
@@ -49,7 +52,7 @@ final class NodeKeaHaTest {
     flags.put("kea-ha.source", "kea1");
     flags.put("kea-ha.urls", kea.uri().toString());
     flags.put("kea-ha.ack-within", "8s");
-    return new ConfigSource(flags, Map.of(), null);
+    return new ConfigSource(flags, Map.of(), null, KeaHaPlugin.INSTANCE);
   }
 
   private String get(String address, String path) throws IOException, InterruptedException {
@@ -79,6 +82,11 @@ final class NodeKeaHaTest {
   }
 
   @Test
+  void closeTimeout_ofTheConnector_fitsInWhatTheNodeAllows() {
+    assertThat(HaConnector.CLOSE_TIMEOUT).isLessThanOrEqualTo(EmbeddedFeeder.CLOSE_TIMEOUT);
+  }
+
+  @Test
   @Tag("slow")
   void node_withKeaEndpoint_feedsUpdatesReloadsAndSurvivesBeingFenced() throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer()) {
@@ -86,7 +94,7 @@ final class NodeKeaHaTest {
       kea.addLease(7);
       ConfigSource source = source(kea);
       NodeConfig config = source.load();
-      String listen = NodeConfig.formatAddress(config.keaHa().orElseThrow().listen());
+      String listen = NodeConfig.formatAddress(KeaHaConfig.of(config).orElseThrow().listen());
       String metrics = NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN));
       try (Node node = Node.start(source, config)) {
         await()

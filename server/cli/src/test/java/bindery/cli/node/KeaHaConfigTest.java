@@ -1,9 +1,12 @@
-package bindery.node.config;
+package bindery.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import bindery.kea.ha.options.CommitWait;
+import bindery.node.config.ConfigException;
+import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.net.URI;
@@ -12,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,7 +25,14 @@ final class KeaHaConfigTest {
 
   private NodeConfig load(String text) throws Exception {
     return NodeConfig.load(
-        Map.of(), Map.of(), Files.writeString(directory.resolve("bindery.yaml"), text));
+        Map.of(),
+        Map.of(),
+        Files.writeString(directory.resolve("bindery.yaml"), text),
+        KeaHaPlugin.INSTANCE);
+  }
+
+  private Optional<KeaHaConfig> loadSection(String text) throws Exception {
+    return KeaHaConfig.of(load(text));
   }
 
   private List<String> problems(String text) throws IOException {
@@ -30,14 +41,13 @@ final class KeaHaConfigTest {
 
   @Test
   void load_sectionAbsent_isDisabled() throws Exception {
-    assertThat(load("node: n1").keaHa()).isEmpty();
+    assertThat(loadSection("node: n1")).isEmpty();
   }
 
   @Test
   void load_listenAndUrl_isEnough() throws Exception {
     KeaHaConfig endpoint =
-        load("kea-ha: { listen: \"127.0.0.1:8765\", urls: [ \"http://127.0.0.1:8005/\" ] }")
-            .keaHa()
+        loadSection("kea-ha: { listen: \"127.0.0.1:8765\", urls: [ \"http://127.0.0.1:8005/\" ] }")
             .orElseThrow();
 
     assertThat(endpoint.urls()).containsExactly(URI.create("http://127.0.0.1:8005/"));
@@ -82,7 +92,7 @@ final class KeaHaConfigTest {
     assertThat(load("insecure: true\n" + nonLoopback + " }").warnings())
         .anySatisfy(
             w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
-    assertThat(load(nonLoopback + ", certificate: /c, key: /k }").keaHa()).isPresent();
+    assertThat(loadSection(nonLoopback + ", certificate: /c, key: /k }")).isPresent();
   }
 
   @Test
@@ -120,7 +130,10 @@ final class KeaHaConfigTest {
             p -> assertThat(p).startsWith("kea-ha.key: ").contains("contains no private key"))
         .hasSize(3)
         .noneSatisfy(p -> assertThat(p).contains("s3cret"));
-    assertThat(NodeSettings.all().stream().map(config::find).toList() + " " + config.keaHa())
+    assertThat(
+            NodeSettings.all(KeaHaPlugin.INSTANCE).stream().map(config::find).toList()
+                + " "
+                + KeaHaConfig.of(config))
         .doesNotContain("s3cret");
   }
 }

@@ -1,16 +1,19 @@
-package bindery.node.config;
+package bindery.cli.node;
 
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;
+import bindery.node.config.ConfigProblems;
+import bindery.node.config.ConfigValues;
+import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeSettings;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
@@ -19,7 +22,7 @@ import java.util.Set;
  *
  * @param access credential files for authentication between Kea and this node; not yet read
  */
-public record KeaHaConfig(
+record KeaHaConfig(
     InetSocketAddress listen,
     List<URI> urls,
     String source,
@@ -34,35 +37,35 @@ public record KeaHaConfig(
   private static final String SECTION = "kea-ha.";
 
   /** Returns the configuration, or empty if the endpoint is disabled. */
-  static Optional<KeaHaConfig> of(ConfigValues values) {
-    List<URI> urls = values.find(KeaHaSettings.KEA_URLS);
-    return Optional.ofNullable(values.find(KeaHaSettings.LISTEN))
+  static Optional<KeaHaConfig> of(NodeConfig config) {
+    return config
+        .find(KeaHaSettings.LISTEN)
         .map(
             listen ->
                 new KeaHaConfig(
                     listen,
-                    urls == null ? List.of() : urls,
-                    values.get(KeaHaSettings.SOURCE),
-                    Optional.ofNullable(values.find(KeaHaSettings.CONFIG)),
-                    Optional.ofNullable(values.find(KeaHaSettings.CONTROL_SOCKET)),
-                    Objects.requireNonNullElse(values.find(KeaHaSettings.ACCEPT), Set.of()),
-                    values.get(KeaHaSettings.WAIT_FOR_COMMIT),
-                    values.get(KeaHaSettings.ACK_WITHIN),
-                    values.get(KeaHaSettings.RECONCILE_EVERY),
-                    values.get(KeaHaSettings.PAGE),
-                    access(values)));
+                    config.list(KeaHaSettings.KEA_URLS),
+                    config.get(KeaHaSettings.SOURCE),
+                    config.find(KeaHaSettings.CONFIG),
+                    config.find(KeaHaSettings.CONTROL_SOCKET),
+                    config.find(KeaHaSettings.ACCEPT).orElse(Set.of()),
+                    config.get(KeaHaSettings.WAIT_FOR_COMMIT),
+                    config.get(KeaHaSettings.ACK_WITHIN),
+                    config.get(KeaHaSettings.RECONCILE_EVERY),
+                    config.get(KeaHaSettings.PAGE),
+                    access(config)));
   }
 
-  private static HaSecurity.SecuritySettings access(ConfigValues values) {
+  private static HaSecurity.SecuritySettings access(NodeConfig config) {
     return new HaSecurity.SecuritySettings(
-        Optional.ofNullable(values.find(KeaHaSettings.INBOUND_USER)),
-        Optional.ofNullable(values.find(KeaHaSettings.INBOUND_PASSWORD_FILE)),
-        Optional.ofNullable(values.find(KeaHaSettings.OUTBOUND_USER)),
-        Optional.ofNullable(values.find(KeaHaSettings.OUTBOUND_PASSWORD_FILE)),
-        Optional.ofNullable(values.find(KeaHaSettings.CERTIFICATE)),
-        Optional.ofNullable(values.find(KeaHaSettings.KEY)),
-        Optional.ofNullable(values.find(KeaHaSettings.CLIENT_CA)),
-        Optional.ofNullable(values.find(KeaHaSettings.KEA_CA)));
+        config.find(KeaHaSettings.INBOUND_USER),
+        config.find(KeaHaSettings.INBOUND_PASSWORD_FILE),
+        config.find(KeaHaSettings.OUTBOUND_USER),
+        config.find(KeaHaSettings.OUTBOUND_PASSWORD_FILE),
+        config.find(KeaHaSettings.CERTIFICATE),
+        config.find(KeaHaSettings.KEY),
+        config.find(KeaHaSettings.CLIENT_CA),
+        config.find(KeaHaSettings.KEA_CA));
   }
 
   static void check(ConfigValues values, ConfigProblems problems) {
@@ -119,7 +122,7 @@ public record KeaHaConfig(
    * @param data the node's data directory
    * @param problems receives every problem with the files
    */
-  public HaOptions options(String node, Path data, List<String> problems) {
+  HaOptions options(String node, Path data, List<String> problems) {
     return new HaOptions(
         source,
         node,

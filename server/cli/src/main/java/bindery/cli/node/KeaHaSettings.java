@@ -1,9 +1,13 @@
-package bindery.node.config;
+package bindery.cli.node;
 
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.KeaHaOption;
+import bindery.node.config.ConfigProblems;
+import bindery.node.config.Setting;
+import bindery.node.config.SettingGroup;
+import bindery.node.config.SettingType;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -19,9 +23,6 @@ import java.util.Set;
  */
 final class KeaHaSettings {
   static final SettingGroup GROUP = new SettingGroup();
-
-  private static final SettingType<Path> FILE =
-      new SettingType<>("a file path", SettingType.Shape.SCALAR, SettingType.DIRECTORY.parser());
 
   private static final SettingType<List<URI>> URL_LIST =
       new SettingType<>(
@@ -58,10 +59,10 @@ final class KeaHaSettings {
               + " feeder name.");
 
   static final Setting<Path> CONFIG =
-      setting(KeaHaOption.CONFIGURATION, FILE, "/etc/kea/kea-dhcp6.conf");
+      setting(KeaHaOption.CONFIGURATION, SettingType.FILE, "/etc/kea/kea-dhcp6.conf");
 
   static final Setting<Path> CONTROL_SOCKET =
-      setting(KeaHaOption.CONTROL_SOCKET, FILE, "/run/kea/kea6-ctrl-socket");
+      setting(KeaHaOption.CONTROL_SOCKET, SettingType.FILE, "/run/kea/kea6-ctrl-socket");
 
   static final Setting<Set<KeaRequirement>> ACCEPT =
       setting(
@@ -89,23 +90,24 @@ final class KeaHaSettings {
   static final Setting<String> INBOUND_USER = setting(KeaHaOption.USER, USER_NAME, "kea1");
 
   static final Setting<Path> INBOUND_PASSWORD_FILE =
-      setting(KeaHaOption.PASSWORD_FILE, FILE, "/etc/bindery/kea1.password");
+      setting(KeaHaOption.PASSWORD_FILE, SettingType.FILE, "/etc/bindery/kea1.password");
 
   static final Setting<String> OUTBOUND_USER = setting(KeaHaOption.KEA_USER, USER_NAME, "bindery");
 
   static final Setting<Path> OUTBOUND_PASSWORD_FILE =
-      setting(KeaHaOption.KEA_PASSWORD_FILE, FILE, "/etc/bindery/bindery.password");
+      setting(KeaHaOption.KEA_PASSWORD_FILE, SettingType.FILE, "/etc/bindery/bindery.password");
 
   static final Setting<Path> CERTIFICATE =
-      setting(KeaHaOption.CERTIFICATE, FILE, "/etc/bindery/kea-ha.crt");
+      setting(KeaHaOption.CERTIFICATE, SettingType.FILE, "/etc/bindery/kea-ha.crt");
 
-  static final Setting<Path> KEY = setting(KeaHaOption.KEY, FILE, "/etc/bindery/kea-ha.key");
+  static final Setting<Path> KEY =
+      setting(KeaHaOption.KEY, SettingType.FILE, "/etc/bindery/kea-ha.key");
 
   static final Setting<Path> CLIENT_CA =
-      setting(KeaHaOption.CLIENT_AUTHORITY, FILE, "/etc/bindery/kea-ca.crt");
+      setting(KeaHaOption.CLIENT_AUTHORITY, SettingType.FILE, "/etc/bindery/kea-ca.crt");
 
   static final Setting<Path> KEA_CA =
-      setting(KeaHaOption.KEA_AUTHORITY, FILE, "/etc/bindery/kea-ca.crt");
+      setting(KeaHaOption.KEA_AUTHORITY, SettingType.FILE, "/etc/bindery/kea-ca.crt");
 
   private KeaHaSettings() {}
 

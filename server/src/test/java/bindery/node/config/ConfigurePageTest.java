@@ -3,6 +3,7 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
+import bindery.cli.node.KeaHaPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks that the table in docs/reference/configure.md matches the declared options. Regenerate it
- * with {@code mvn test -pl server/node -am -Dtest=ConfigurePageTest -Dpages.write=true
+ * with {@code mvn test -pl server -am -Dtest=ConfigurePageTest -Dpages.write=true
  * -Dsurefire.failIfNoSpecifiedTests=false}.
  */
 final class ConfigurePageTest {
@@ -26,7 +27,7 @@ final class ConfigurePageTest {
 
   private static String feederTable() {
     StringBuilder table = new StringBuilder(KEA_BEGIN).append("|---|---|---|\n");
-    for (Setting<?> setting : NodeSettings.all()) {
+    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
       if (isFeederFlag(setting)) {
         String flag =
             setting
@@ -66,7 +67,7 @@ final class ConfigurePageTest {
 
   private static String table() {
     StringBuilder table = new StringBuilder(BEGIN).append("|---|---|---|---|\n");
-    for (Setting<?> setting : NodeSettings.all()) {
+    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
       if (isFeederFlag(setting)) {
         continue;
       }

@@ -1,4 +1,4 @@
-package bindery.node;
+package bindery.cli.node;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiSecurity;
@@ -8,6 +8,7 @@ import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.options.HaOptions;
 import bindery.model.HostPort;
+import bindery.node.config.EmbeddedFeeder;
 import bindery.node.config.NodeConfig;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -28,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * <p>Using the API costs a trip over loopback, but leaves only one path into the log, and lets the
  * node and the command share one connector.
  */
-final class EmbeddedKeaConnector implements AutoCloseable {
+final class EmbeddedKeaConnector implements EmbeddedFeeder {
   private static final Logger LOG = LoggerFactory.getLogger(EmbeddedKeaConnector.class);
 
   private final ServerList servers;
@@ -114,16 +115,16 @@ final class EmbeddedKeaConnector implements AutoCloseable {
     connector.close();
   }
 
-  /** Starts a reconciliation as soon as possible; returns false if the connector has stopped. */
-  boolean requestReconciliation() {
+  @Override
+  public boolean requestReconciliation() {
     if (failure.isEmpty()) {
       connector.requestReconciliation();
     }
     return failure.isEmpty();
   }
 
-  /** Returns why the connector stopped; empty while it runs. */
-  Optional<String> failure() {
+  @Override
+  public Optional<String> failure() {
     return Optional.of(failure).filter(text -> !text.isEmpty());
   }
 

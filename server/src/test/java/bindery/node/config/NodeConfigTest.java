@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.Checkout;
+import bindery.cli.node.KeaHaPlugin;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.node.ComponentOptions;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,13 +27,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NodeConfigTest {
   @TempDir private Path directory = Path.of("");
 
+  private static NodeConfig load(
+      Map<String, String> flags, Map<String, String> environment, @Nullable Path file)
+      throws ConfigException {
+    return NodeConfig.load(flags, environment, file, KeaHaPlugin.INSTANCE);
+  }
+
   private Path file(String text) throws IOException {
     return Files.writeString(directory.resolve("bindery.yaml"), text);
   }
 
   @Test
   void load_nothingGiven_isSingleNodeOnLoopback() throws ConfigException {
-    NodeConfig config = NodeConfig.load(Map.of(), Map.of("XDG_STATE_HOME", "/state"), null);
+    NodeConfig config = load(Map.of(), Map.of("XDG_STATE_HOME", "/state"), null);
 
     assertThat(config.identity().members()).hasSize(1);
     assertThat(config.identity().members().get(0).address()).isEqualTo("127.0.0.1:5471");
@@ -66,7 +74,7 @@ final class NodeConfigTest {
             feed:       { retain-ended: 24h, source-silent-after: 15m, sweep-limit: 2.5% }
             """);
 
-    NodeConfig config = NodeConfig.load(Map.of(), Map.of(), file);
+    NodeConfig config = load(Map.of(), Map.of(), file);
 
     assertThat(config.identity().members()).extracting("name").containsExactly("n1", "n2", "n3");
     assertThat(config.get(LeasequerySettings.READS))
@@ -85,7 +93,7 @@ final class NodeConfigTest {
     List<NodeConfig> configs = new ArrayList<>();
     for (MatchResult block :
         Pattern.compile("```yaml\n(.*?)```", Pattern.DOTALL).matcher(page).results().toList()) {
-      configs.add(NodeConfig.load(Map.of(), Map.of(), file(block.group(1))));
+      configs.add(load(Map.of(), Map.of(), file(block.group(1))));
     }
 
     assertThat(configs).hasSize(3);
@@ -115,7 +123,7 @@ final class NodeConfigTest {
     "leasequery.requestors, n1.example, not a prefix"
   })
   void load_unsafeValue_isRejectedWithItsOption(String key, String value, String expected) {
-    assertThatThrownBy(() -> NodeConfig.load(Map.of(key, value), Map.of(), null))
+    assertThatThrownBy(() -> load(Map.of(key, value), Map.of(), null))
         .isInstanceOfSatisfying(
             ConfigException.class,
             e ->
@@ -129,14 +137,13 @@ final class NodeConfigTest {
   @Test
   void load_requestorsInEnvironment_listensBeyondLoopback() throws Exception {
     assertThat(
-            NodeConfig.load(
-                    Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null)
+            load(Map.of(), Map.of("BINDERY_LEASEQUERY_REQUESTORS", "2001:db8::/32"), null)
                 .get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
         .isFalse();
     assertThat(
-            NodeConfig.load(Map.of(), Map.of(), null)
+            load(Map.of(), Map.of(), null)
                 .get(LeasequerySettings.LISTEN)
                 .getAddress()
                 .isLoopbackAddress())
@@ -148,12 +155,12 @@ final class NodeConfigTest {
     Path file = file("leasequery: { max-connections: 20 }");
     Map<String, String> environment = Map.of("BINDERY_LEASEQUERY_MAX_CONNECTIONS", "30");
 
-    assertThat(NodeConfig.load(Map.of(), Map.of(), file).get(LeasequerySettings.MAX_CONNECTIONS))
+    assertThat(load(Map.of(), Map.of(), file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(20);
-    assertThat(NodeConfig.load(Map.of(), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
+    assertThat(load(Map.of(), environment, file).get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(30);
     assertThat(
-            NodeConfig.load(Map.of("leasequery.max-connections", "40"), environment, file)
+            load(Map.of("leasequery.max-connections", "40"), environment, file)
                 .get(LeasequerySettings.MAX_CONNECTIONS))
         .isEqualTo(40);
   }
@@ -164,7 +171,7 @@ final class NodeConfigTest {
     for (String key :
         List.of("data-timeout", "idle-timeout", "max-answer-time", "barrier-timeout", "max-wait")) {
       for (String value : List.of("10ms", "1d")) {
-        var unused = NodeConfig.load(Map.of("leasequery." + key, value), Map.of(), null);
+        var unused = load(Map.of("leasequery." + key, value), Map.of(), null);
       }
     }
     for (String key :
@@ -178,14 +185,14 @@ final class NodeConfigTest {
             "udp-max-rate")) {
       for (String value : List.of("1", "100000")) {
         var unused =
-            NodeConfig.load(
+            load(
                 Map.of("leasequery." + key, value, "leasequery.udp-listen", "[::1]:547"),
                 Map.of(),
                 null);
       }
     }
     NodeConfig largest =
-        NodeConfig.load(
+        load(
             Map.of(
                 "leasequery.max-queries-per-connection", "1024",
                 "leasequery.output-memory", "1GiB",
@@ -194,7 +201,7 @@ final class NodeConfigTest {
             null);
     assertThat(ComponentOptions.limits(largest).pageBytes()).isPositive();
     assertThat(
-            NodeConfig.load(
+            load(
                     Map.of(
                         "leasequery.max-queries-per-connection", "1",
                         "leasequery.output-memory", "198KiB",
@@ -207,14 +214,12 @@ final class NodeConfigTest {
 
   @Test
   void load_shortDataTimeout_warns() throws Exception {
-    assertThat(NodeConfig.load(Map.of("leasequery.data-timeout", "5s"), Map.of(), null).warnings())
+    assertThat(load(Map.of("leasequery.data-timeout", "5s"), Map.of(), null).warnings())
         .singleElement()
         .asString()
         .contains("data-timeout");
     String perRequestor = "[{\"from\":\"2001:db8::1\",\"data-timeout\":\"29s\"}]";
-    assertThat(
-            NodeConfig.load(Map.of("leasequery.requestors", perRequestor), Map.of(), null)
-                .warnings())
+    assertThat(load(Map.of("leasequery.requestors", perRequestor), Map.of(), null).warnings())
         .singleElement()
         .asString()
         .contains("data-timeout of 2001:db8::1 is below 30s");
@@ -224,42 +229,43 @@ final class NodeConfigTest {
   @Test
   void load_udpOnThePortOfTcp_isRead() throws Exception {
     NodeConfig config =
-        NodeConfig.load(
+        load(
             Map.of("leasequery.listen", "[::1]:547", "leasequery.udp-listen", "[::1]:547"),
             Map.of(),
             null);
 
     assertThat(config.get(LeasequerySettings.UDP_LISTEN).getPort()).isEqualTo(547);
-    assertThat(NodeConfig.load(Map.of(), Map.of(), null).find(LeasequerySettings.UDP_LISTEN))
-        .isEmpty();
+    assertThat(load(Map.of(), Map.of(), null).find(LeasequerySettings.UDP_LISTEN)).isEmpty();
   }
 
   @Test
   void sampleFile_asWritten_setsNothing() throws Exception {
     NodeConfig config =
-        NodeConfig.load(
-            Map.of(), Map.of("XDG_STATE_HOME", "/state"), file(SampleConfig.generate()));
+        load(
+            Map.of(),
+            Map.of("XDG_STATE_HOME", "/state"),
+            file(SampleConfig.generate(KeaHaPlugin.INSTANCE)));
 
     NodeConfig defaults =
-        NodeConfig.load(
+        load(
             // without a file the default is loopback
             Map.of("leasequery.listen", "[::]:547"), Map.of("XDG_STATE_HOME", "/state"), null);
 
     assertThat(config.identity()).isEqualTo(defaults.identity());
     assertThat(config.feed()).isEqualTo(defaults.feed());
-    assertThat(NodeSettings.all())
+    assertThat(NodeSettings.all(KeaHaPlugin.INSTANCE))
         .allSatisfy(setting -> assertThat(config.find(setting)).isEqualTo(defaults.find(setting)));
   }
 
   @Test
   void sampleFile_fullyUncommented_isValid() throws Exception {
     String text =
-        SampleConfig.generate()
+        SampleConfig.generate(KeaHaPlugin.INSTANCE)
             .lines()
             .map(NodeConfigTest::uncomment)
             .reduce("", (a, b) -> a + b + "\n");
 
-    NodeConfig config = NodeConfig.load(Map.of("insecure", "true"), Map.of(), file(text));
+    NodeConfig config = load(Map.of("insecure", "true"), Map.of(), file(text));
 
     assertThat(config.identity().members()).hasSize(3);
   }
@@ -272,13 +278,13 @@ final class NodeConfigTest {
   void sampleFile_inThePackage_matchesTheGeneratedOne() throws IOException {
     assertThat(Files.readString(Checkout.file("deploy", "etc", "bindery.yaml")))
         .as("deploy/etc/bindery.yaml; regenerate it with: bindery node --print-sample")
-        .isEqualTo(SampleConfig.generate());
+        .isEqualTo(SampleConfig.generate(KeaHaPlugin.INSTANCE));
   }
 
   @Test
   void load_unresolvableMemberHost_isOnlyAWarning() throws Exception {
     NodeConfig config =
-        NodeConfig.load(
+        load(
             Map.of(
                 "members", "n1=127.0.0.1:5471,n2=no.such.host.invalid:5471",
                 "raft.listen", "127.0.0.1:5471"),
@@ -295,7 +301,7 @@ final class NodeConfigTest {
   @Test
   void load_unresolvableOwnHost_failsUnlessRaftListenIsSet() throws Exception {
     Map<String, String> flags = Map.of("members", "n1=no.such.host.invalid:5471,n2=127.0.0.2:5471");
-    assertThatThrownBy(() -> NodeConfig.load(flags, Map.of(), null))
+    assertThatThrownBy(() -> load(flags, Map.of(), null))
         .isInstanceOfSatisfying(
             ConfigException.class,
             e ->
@@ -306,6 +312,6 @@ final class NodeConfigTest {
 
     Map<String, String> listening = new HashMap<>(flags);
     listening.put("raft.listen", "127.0.0.1:5471");
-    assertThat(NodeConfig.load(listening, Map.of(), null).identity().members()).hasSize(2);
+    assertThat(load(listening, Map.of(), null).identity().members()).hasSize(2);
   }
 }
