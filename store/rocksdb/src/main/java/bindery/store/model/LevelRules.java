@@ -448,4 +448,12 @@ public record LevelRules(long level, EntryLimits limits) {
   public boolean protectsUnseenGrants() {
     return level >= 10;
   }
+
+  /**
+   * What another feeder wrote is not in the future merely because the sender's clock is behind,
+   * unless the update has just happened.
+   */
+  public boolean distrustsOldRowsOfSlowClocks() {
+    return level >= 10;
+  }
 }

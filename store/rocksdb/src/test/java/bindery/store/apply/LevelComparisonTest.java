@@ -85,7 +85,8 @@ final class LevelComparisonTest {
     OLDER_VERSION_OF_GUESTS_LEASE,
     OMISSION_OF_GUESTS_LEASE,
     OMISSION_AFTER_TAKEOVER,
-    OMISSION_BY_IMPORT_BESIDE_FEEDER
+    OMISSION_BY_IMPORT_BESIDE_FEEDER,
+    OLD_ROW_OF_SERVER_THAT_IS_BEHIND
   }
 
   @ParameterizedTest
@@ -125,6 +126,8 @@ final class LevelComparisonTest {
       case OMISSION_AFTER_TAKEOVER -> hosts.resync(hosts.takeOver());
       case OMISSION_BY_IMPORT_BESIDE_FEEDER ->
           hosts.resync(hosts.store.feed(second.setAwaitsRepair(true)));
+      case OLD_ROW_OF_SERVER_THAT_IS_BEHIND ->
+          hosts.otherSource().sendWithClock(TwoHosts.put(0, now - 600).item(), now - 170);
     }
   }
 

@@ -173,6 +173,31 @@ final class TakeoverRulesTest {
   }
 
   @Test
+  void oldFileOfAnotherSourceWhoseClockIsBehind_undoesNoRecentChange() {
+    long clock = NOW + 10 - 180;
+    long old = clock - 400;
+    hosts.owner.send(at(2, GRANTED).end(lease(2), EndReason.RELEASED));
+    Feed successor = hosts.otherSource();
+
+    successor.sendWithClock(BEGIN_SYNC, clock);
+    successor.send(put(0, old));
+    successor.send(at(1, old).end(lease(1), EndReason.REMOVED));
+    successor.send(put(2, old));
+
+    assertThat(hosts.served()).containsExactly(0, 1, 3);
+    assertThat(hosts.granted(0)).isEqualTo(GRANTED);
+  }
+
+  @Test
+  void newGrantOfAnotherSourceWhoseClockIsBehind_wins() {
+    long clock = NOW + 10 - 180;
+
+    hosts.otherSource().sendWithClock(at(7, clock).put(lease(0)).item(), clock);
+
+    assertThat(hosts.holds(7, lease(0))).isTrue();
+  }
+
+  @Test
   void replayAfterTheClockWasSetBack_endsWithTheLastRow() {
     hosts.owner.send(BEGIN_SYNC);
     hosts.owner.send(put(4, NOW));

@@ -64,6 +64,10 @@ final class TwoHosts implements AutoCloseable {
     return store.feed(session("guest").setGuestOf("a"));
   }
 
+  Feed otherSource() {
+    return store.feed(session("a").setSource("successor"));
+  }
+
   Feed takeOver() {
     return store.feed(session("a").setTakesOver(true).setFormerGuest("guest"));
   }

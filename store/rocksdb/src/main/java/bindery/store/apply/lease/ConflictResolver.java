@@ -25,12 +25,28 @@ import org.jspecify.annotations.Nullable;
  * @param copy true if the update was read from a page or a whole file instead of received live
  * @param now cluster time, in seconds since 2000
  */
-record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
+record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now, LevelRules rules) {
+  /** An exchange this close to its server's clock has just happened. */
+  static final long FRESH_SECONDS = 60;
+
   private static final long SAME_SECOND_SLACK = 2;
 
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
   private boolean isNewerThan(long storedCltt) {
     return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
+  }
+
+  /**
+   * Compares with what this feeder or another one wrote. A server that is behind sees all recent
+   * changes of other servers in its future, and that must not let the old rows of its file win.
+   */
+  private boolean isNewerThan(long storedCltt, int writer) {
+    boolean isOldRow =
+        rules.distrustsOldRowsOfSlowClocks()
+            && writer != origin.feeder()
+            && storedCltt <= now
+            && Math.abs(cltt - slowerNow()) > FRESH_SECONDS;
+    return isOldRow ? cltt > storedCltt : isNewerThan(storedCltt);
   }
 
   /** Returns true if the update is later than the stored lease or its tombstone. */
@@ -57,13 +73,13 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
   }
 
   private boolean putBeats(LeaseRecord existing) {
-    return isNewerThan(existing.cltt())
+    return isNewerThan(existing.cltt(), existing.feeder())
         || (cltt == existing.cltt() && !copy && existing.feeder() == origin.feeder());
   }
 
   private boolean putBeats(Tombstone tombstone, Duid client) {
     boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
-    return isNewerThan(tombstone.cltt())
+    return isNewerThan(tombstone.cltt(), tombstone.feeder())
         || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
         || (cltt == tombstone.cltt()
             && !copy
@@ -99,7 +115,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
     if (copy || (!isFromHolder && !isDecline)) {
       return false;
     }
-    return isNewerThan(existing.cltt())
+    return isNewerThan(existing.cltt(), existing.feeder())
         || (cltt == existing.cltt() && (existing.feeder() == origin.feeder() || isFromHolder));
   }
 
@@ -109,7 +125,8 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    */
   boolean beatsOtherLengths(LeaseCandidate put) {
     for (LeaseCandidate.OtherLength other : put.otherLengths()) {
-      if (!isNewerThan(other.lease().cltt()) && cltt != other.lease().cltt()) {
+      LeaseRecord stored = other.lease();
+      if (!isNewerThan(stored.cltt(), stored.feeder()) && cltt != stored.cltt()) {
         return false;
       }
     }
@@ -162,7 +179,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
         cltt == tombstone.cltt()
             && tombstone.feeder() == origin.feeder()
             && isReplayedEnd(tombstone);
-    return !copy && (isNewerThan(tombstone.cltt()) || isReached);
+    return !copy && (isNewerThan(tombstone.cltt(), tombstone.feeder()) || isReached);
   }
 
   /**
@@ -170,7 +187,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now) {
    * CLT can win if the binding's CLT is in the future. If the update has just happened, its CLT is
    * used. An older update sets the CLT back no further than to that of the binding's newest lease.
    */
-  long cltAfter(BindingRecord binding, LevelRules rules) {
+  long cltAfter(BindingRecord binding) {
     if (!rules.keepsCltOfNewestLease()
         || cltt >= binding.cltt()
         || cltt + SAME_SECOND_SLACK >= now + origin.state().clockAhead()) {

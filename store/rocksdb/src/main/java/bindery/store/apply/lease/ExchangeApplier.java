@@ -111,7 +111,8 @@ public final class ExchangeApplier {
     ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, rules.limits(), origin.source());
     LinkHint hint = exchange.hint(origin.source());
 
-    ConflictResolver resolver = new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now);
+    ConflictResolver resolver =
+        new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now, rules);
     if (exchange.leases().isEmpty()) {
       return sender.feeder().hasGuest()
           ? staleResult()
@@ -170,7 +171,7 @@ public final class ExchangeApplier {
         LeasePeriodTracker periods =
             new LeasePeriodTracker(overlay, resolver.origin().state(), exchange, now);
         AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
-        long cltt = resolver.cltAfter(binding, rules);
+        long cltt = resolver.cltAfter(binding);
         if (rules.movesOntoExpiredLeases() && attributes.isFromOtherLine(binding)) {
           if (!mover.move(binding, cltt, attributes, sizeCheck)) {
             return staleResult();
@@ -243,7 +244,7 @@ public final class ExchangeApplier {
     endReplaced(exchange, decisions, origin, periods);
     for (BindingRecord binding : clientBindings) {
       if (resolver.attributesBeat(binding.cltt())) {
-        long cltt = resolver.cltAfter(binding, rules);
+        long cltt = resolver.cltAfter(binding);
         boolean isUpdated = sizeCheck.attributesFit(exchange, binding);
         if (isUpdated && attributes.isFromOtherLine(binding)) {
           isUpdated =

@@ -20,8 +20,6 @@ import java.util.Objects;
  * does not hold for a grant in the future, whose time proves nothing. Times are seconds since 2000.
  */
 record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
-  // An exchange this close to its server's clock has just happened.
-  private static final long FRESH_SECONDS = 60;
   private static final long CLOCK_ERROR_SECONDS = 2;
 
   /** Returns true if the update is older than a stored state that its server may not know. */
@@ -74,7 +72,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
   // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
   private boolean isInFuture(long stored) {
     long serverTime = sender.serverTime();
-    boolean isFresh = Math.abs(exchange.cltt() - serverTime) <= FRESH_SECONDS;
+    boolean isFresh = Math.abs(exchange.cltt() - serverTime) <= ConflictResolver.FRESH_SECONDS;
     long now = isFresh ? serverTime : Math.max(serverTime, sender.time().second());
     return stored > now + CLOCK_ERROR_SECONDS;
   }
