@@ -143,7 +143,7 @@ final class TakeoverRulesTest {
   }
 
   @Test
-  void earlierClient_getsItsPrefixBack_unlessItsLeaseWasReportedAsEnded() {
+  void earlierClient_getsItsPrefixBack_unlessItHasReleasedIt() {
     hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED));
     hosts.resync(hosts.owner, 2, 3);
     hosts.owner.send(at(7, NOW).put(lease(0)).put(lease(1)).put(lease(2)));
@@ -152,6 +152,18 @@ final class TakeoverRulesTest {
 
     assertThat(hosts.served()).containsExactly(1, 2, 3);
     assertThat(hosts.holds(7, lease(0))).isTrue();
+  }
+
+  @Test
+  void customers_getTheirPrefixesBack_afterACopyHasWipedOrExpiredThem() {
+    hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED).reasonAssumed());
+    hosts.owner.send(at(1, GRANTED).end(lease(1), EndReason.REMOVED));
+    hosts.owner.send(at(2, GRANTED).end(lease(2), EndReason.EXPIRED));
+    hosts.owner.send(at(7, NOW).put(lease(0)).put(lease(1)).put(lease(2)));
+
+    hosts.resync(hosts.takeOver(), 0, 1, 2, 3);
+
+    assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
   }
 
   @Test

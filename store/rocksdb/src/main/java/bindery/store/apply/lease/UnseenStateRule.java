@@ -3,7 +3,7 @@ package bindery.store.apply.lease;
 import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
-import bindery.store.history.ReportedEnds;
+import bindery.store.history.RecordedReleases;
 import bindery.store.model.FeederState;
 import bindery.store.model.Guests;
 import bindery.store.row.DecodedExchange;
@@ -78,8 +78,8 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
   }
 
   /**
-   * Returns true for a live grant to another client whose end no server has reported. The stored
-   * lease may then be from a copy or an import that never saw this grant.
+   * Returns true for a live grant to another client that has not released it. The stored lease may
+   * then be from a copy or an import that never saw this grant, or deleted it.
    */
   private boolean restoresLostGrant(LeaseCandidate put) {
     Duid client = exchange.client();
@@ -88,7 +88,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
         && client != null
         && !put.isHeldBy(client)
         && DhcpTime.end(put.update().granted(), put.update().valid()) > sender.serverTime()
-        && !ReportedEnds.mayInclude(overlay.reader(), put.update().key(), client, earliestEnd);
+        && !RecordedReleases.mayInclude(overlay.reader(), put.update().key(), client, earliestEnd);
   }
 
   private boolean isOnHold(LeaseRecord stored) {

@@ -11,17 +11,18 @@ import bindery.store.row.MetaKey;
 import java.util.Arrays;
 
 /**
- * Searches the stored history for the end of a grant that a server has reported, unlike an end that
- * the cluster has inferred. Part of the replicated rules from level 10 on.
+ * Searches the stored history for a client's Release or Decline. No other end shows that the client
+ * has left: a copy of its server can delete or expire a lease that it still uses. Part of the
+ * replicated rules from level 10 on.
  */
-public final class ReportedEnds {
+public final class RecordedReleases {
   private static final int RECORDS_MAX = 64;
 
-  private ReportedEnds() {}
+  private RecordedReleases() {}
 
   /**
-   * Returns true if a server has reported an end of the client's lease since this time, or if that
-   * part of the history is purged or too long to read.
+   * Returns true if the client has released or declined the lease since this time, or if that part
+   * of the history is purged or too long to read.
    *
    * @param from the cluster time, in seconds since 2000
    */
@@ -35,25 +36,12 @@ public final class ReportedEnds {
         HistoryEntry entry = HistoryEntry.decode(HistoryIndex.record(reader, index.key()));
         if (Arrays.equals(
             entry.record().getPeriods().getClient().toByteArray(), client.octets().toArray())) {
-          hasEnded = isReported(entry.periods().get(entry.leases().indexOf(lease)).getReason());
+          LeasePeriod.Reason reason =
+              entry.periods().get(entry.leases().indexOf(lease)).getReason();
+          hasEnded = reason == LeasePeriod.Reason.RELEASED || reason == LeasePeriod.Reason.DECLINED;
         }
       }
     }
     return hasEnded;
-  }
-
-  private static boolean isReported(LeasePeriod.Reason reason) {
-    return switch (reason) {
-      case RELEASED, DECLINED, EXPIRED, REMOVED, ENDED -> true;
-      case REASSIGNED,
-          MOVED,
-          REHOMED,
-          SWEPT,
-          SOURCE_REMOVED,
-          UPDATED,
-          REASON_UNSPECIFIED,
-          UNRECOGNIZED ->
-          false;
-    };
   }
 }
