@@ -374,7 +374,8 @@ final class HistoryReport {
           case ON_HOLD ->
               interval(
                   UnknownInterval.Reason.END_UNKNOWN,
-                  "a resync omitted the lease, so it may have ended in between");
+                  "a resync omitted the lease, or one of two hosts ended it, so it may have"
+                      + " ended in between");
           case LATE_UPDATE ->
               interval(UnknownInterval.Reason.LATE_UPDATE, "an update arrived after a newer one");
         };

@@ -65,6 +65,7 @@ public final class StoreSamples {
         0,
         "",
         0,
+        false,
         false);
   }
 

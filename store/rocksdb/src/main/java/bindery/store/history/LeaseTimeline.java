@@ -209,7 +209,7 @@ public record LeaseTimeline(
       END_UNKNOWN,
       /** An update arrived after a newer one. */
       LATE_UPDATE,
-      /** The lease was on hold, and has not ended. */
+      /** The lease was on hold, or its end was disputed, and it has not ended. */
       ON_HOLD
     }
   }

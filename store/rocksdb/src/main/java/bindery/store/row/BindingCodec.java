@@ -33,6 +33,7 @@ import java.util.OptionalLong;
  * lease       = flags(1)                               ; 01: same hint as the previous lease
  *                                                      ; 02: since differs from clt (level 4)
  *                                                      ; 04: the line is assumed (level 6)
+ *                                                      ; 08: its end is disputed (level 10)
  *               iaid(4) granted(signed) clt(signed)    ; each as the binding's CLT minus the value
  *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)
@@ -53,6 +54,7 @@ public final class BindingCodec {
   private static final int SAME_HINT = 0x01;
   private static final int HAS_SINCE = 0x02;
   private static final int LINE_ASSUMED = 0x04;
+  private static final int END_DISPUTED = 0x08;
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
@@ -106,7 +108,8 @@ public final class BindingCodec {
     out.u8(
             (sameHint ? SAME_HINT : 0)
                 | (hasSince ? HAS_SINCE : 0)
-                | (lease.isLineAssumed() ? LINE_ASSUMED : 0))
+                | (lease.isLineAssumed() ? LINE_ASSUMED : 0)
+                | (lease.isEndDisputed() ? END_DISPUTED : 0))
         .u32(lease.iaid())
         .zigzag(cltt - lease.granted())
         .zigzag(cltt - lease.cltt());
@@ -240,7 +243,8 @@ public final class BindingCodec {
                   inner,
                   in.varint(),
                   in.text(TEXT_MAX))
-              .withLineAssumed((flags & LINE_ASSUMED) != 0));
+              .withLineAssumed((flags & LINE_ASSUMED) != 0)
+              .withEndDisputed((flags & END_DISPUTED) != 0));
     }
     option.expectEnd();
   }

@@ -31,6 +31,8 @@ import java.util.List;
  *     cltt} below level 4
  * @param isLineAssumed true if no exchange since then had relay data, so that the binding's line is
  *     only the client's last known one; false below level 6
+ * @param isEndDisputed true if one of two hosts has reported an end since the CLT, which the
+ *     cluster has refused; false below level 10
  */
 public record LeaseRecord(
     LeaseKey key,
@@ -47,7 +49,8 @@ public record LeaseRecord(
     long poolId,
     String hostname,
     long since,
-    boolean isLineAssumed) {
+    boolean isLineAssumed,
+    boolean isEndDisputed) {
   static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
 
   static final int HOSTNAME_MAX = UpdateLimits.HOSTNAME_BYTES_MAX;
@@ -99,6 +102,7 @@ public record LeaseRecord(
         poolId,
         hostname,
         times.since,
+        false,
         false);
   }
 
@@ -148,18 +152,25 @@ public record LeaseRecord(
     if (isLineAssumed) {
       out.u8(1);
     }
+    if (isEndDisputed) {
+      out.u8(2);
+    }
   }
 
   public LeaseRecord withHolders(List<HoldingSource> changed) {
-    return with(changed, since, isLineAssumed);
+    return with(changed, since, isLineAssumed, isEndDisputed);
   }
 
   public LeaseRecord withSince(long start) {
-    return start == since ? this : with(holders, start, isLineAssumed);
+    return start == since ? this : with(holders, start, isLineAssumed, isEndDisputed);
   }
 
   public LeaseRecord withLineAssumed(boolean isAssumed) {
-    return isAssumed == isLineAssumed ? this : with(holders, since, isAssumed);
+    return isAssumed == isLineAssumed ? this : with(holders, since, isAssumed, isEndDisputed);
+  }
+
+  public LeaseRecord withEndDisputed(boolean isDisputed) {
+    return isDisputed == isEndDisputed ? this : with(holders, since, isLineAssumed, isDisputed);
   }
 
   /** Moves the server's times. The start of the period is in cluster time already. */
@@ -182,7 +193,8 @@ public record LeaseRecord(
         poolId,
         hostname,
         since,
-        isLineAssumed);
+        isLineAssumed,
+        isEndDisputed);
   }
 
   /**
@@ -201,10 +213,12 @@ public record LeaseRecord(
         && options.equals(other.options)
         && poolId == other.poolId
         && hostname.equals(other.hostname)
-        && isLineAssumed == other.isLineAssumed;
+        && isLineAssumed == other.isLineAssumed
+        && isEndDisputed == other.isEndDisputed;
   }
 
-  private LeaseRecord with(List<HoldingSource> newHolders, long newSince, boolean isAssumed) {
+  private LeaseRecord with(
+      List<HoldingSource> newHolders, long newSince, boolean isAssumed, boolean isDisputed) {
     return new LeaseRecord(
         key,
         iaid,
@@ -220,7 +234,8 @@ public record LeaseRecord(
         poolId,
         hostname,
         newSince,
-        isAssumed);
+        isAssumed,
+        isDisputed);
   }
 
   public long maxEncodedSize() {

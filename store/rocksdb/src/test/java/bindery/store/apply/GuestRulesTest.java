@@ -298,6 +298,19 @@ final class GuestRulesTest {
   }
 
   @Test
+  void deletionOfAnOlderGrant_countsAsARefusedChange_unlessItIsReplayed() {
+    ExchangeBuilder deletion = at(0, GRANTED - 50).end(lease(0), EndReason.REMOVED);
+    guest.send(BEGIN_REPLAY);
+    guest.send(deletion);
+    guest.send(END_SYNC);
+    assertThat(hosts.source().getFeeders(1).getGuest().getFirstRefusal()).isZero();
+
+    guest.send(deletion);
+
+    assertThat(hosts.source().getFeeders(1).getGuest().getFirstRefusal()).isPositive();
+  }
+
+  @Test
   void ownersRenewalOnAnotherLine_keepsANestedPrefixThatHasMovedToTheGuest() {
     LeaseKey inner = StoreSamples.prefix("3fff:1:0:110::/60");
     owner.send(at(7, GRANTED).put(inner, 1_000, 1_000));

@@ -62,6 +62,7 @@ class BindingCodecTest {
             -1,
             "\uffff".repeat(255),
             Long.MAX_VALUE / 4,
+            true,
             true);
     BindingRecord binding = StoreSamples.binding(-1, StoreSamples.CLIENT, lease);
     int others = StoreSamples.row(StoreSamples.binding(-1, StoreSamples.CLIENT)).length;
@@ -113,6 +114,7 @@ class BindingCodecTest {
             0,
             "",
             256,
+            false,
             false);
     BindingRecord binding = StoreSamples.binding(7, StoreSamples.CLIENT, lease);
     binding.setCltt(256);

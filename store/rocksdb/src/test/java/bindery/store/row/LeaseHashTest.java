@@ -31,6 +31,7 @@ final class LeaseHashTest {
           5,
           "host",
           90,
+          false,
           false);
 
   @Test

@@ -143,6 +143,9 @@ public final class ExchangeApplier {
     }
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
+    if (result != null && rules.acceptsGuests()) {
+      decisions.forEach(new DisputedEnds(exchange, sender, overlay)::record);
+    }
     return conflicts == null ? result : conflicts.addConflicts(result, marker);
   }
 
@@ -467,7 +470,9 @@ public final class ExchangeApplier {
         || decision.update().operation() == Operation.END) {
       return;
     }
-    overlay.history().onReported(decision.existing());
+    if (!decision.existing().isEndDisputed()) { // that doubt stays in the lease
+      overlay.history().onReported(decision.existing());
+    }
     List<HoldingSource> holders = withHolder(decision.existing().holders(), origin);
     if (rules.storesMarks() && decision.existing().isLive(now)) {
       marker.mark(origin, decision.existing().key());

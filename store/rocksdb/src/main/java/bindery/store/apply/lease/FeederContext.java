@@ -47,6 +47,11 @@ public final class FeederContext {
     return feeder.getGuestBuilder();
   }
 
+  /** Returns true while the feeder may send old rows of a journal. */
+  boolean isReplaying() {
+    return feeder.hasGuest() ? feeder.getGuestOrBuilder().getIsReplaying() : feeder.getSyncOpen();
+  }
+
   ClusterTime time() {
     return time;
   }

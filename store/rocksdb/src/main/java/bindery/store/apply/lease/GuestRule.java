@@ -53,8 +53,7 @@ record GuestRule(
       return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
     // A journal can have a new grant with the same CLT after the release.
-    boolean isLastRow =
-        exchange.isCurrent() || !sender.feeder().getGuestOrBuilder().getIsReplaying();
+    boolean isLastRow = exchange.isCurrent() || !sender.isReplaying();
     return end.isReleaseBy(exchange.client())
         && (exchange.cltt() > stored.cltt() || (exchange.cltt() == stored.cltt() && isLastRow));
   }

@@ -1,8 +1,10 @@
 package bindery.store.apply.lease;
 
+import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.Lease.Operation;
 import bindery.model.Duid;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
@@ -42,6 +44,14 @@ record LeaseCandidate(
         && update.involvesClient()
         && !update.isReasonAssumed()
         && isHeldBy(client);
+  }
+
+  /** Returns true if the update ends the holder's lease for another reason than its expiry. */
+  boolean mayEndEarly(DecodedExchange exchange) {
+    return update.operation() == Operation.END
+        && update.reason() != EndReason.EXPIRED
+        && !exchange.copy()
+        && (exchange.client() == null || isHeldBy(exchange.client()));
   }
 
   /** Returns the stored leases that a put would replace. */

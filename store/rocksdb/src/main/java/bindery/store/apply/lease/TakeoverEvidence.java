@@ -47,14 +47,21 @@ record TakeoverEvidence(
           sender.time());
     }
     LeaseRecord stored = decision.existing();
-    if (!decision.applies() && stored != null && stored.isLive(sender.time().second())) {
-      boolean isEnd = decision.update().operation() == Lease.Operation.END;
-      if (isEnd
-          ? exchange.cltt() >= stored.cltt()
-          : (decision.candidate().isPut() && exchange.cltt() > stored.cltt())) {
-        Guests.onRefused(sender.changeGuest(), sender.time());
-      }
+    if (!decision.applies()
+        && stored != null
+        && stored.isLive(sender.time().second())
+        && isChange(decision.candidate(), stored)) {
+      Guests.onRefused(sender.changeGuest(), sender.time());
     }
+  }
+
+  // An end has the CLT of the last grant that its server knows, so a live one can be older.
+  private boolean isChange(LeaseCandidate lease, LeaseRecord stored) {
+    if (lease.update().operation() == Lease.Operation.END) {
+      return exchange.cltt() >= stored.cltt()
+          || (lease.mayEndEarly(exchange) && !sender.isReplaying());
+    }
+    return lease.isPut() && exchange.cltt() > stored.cltt();
   }
 
   /**

@@ -56,10 +56,15 @@ public final class HoldDoubts {
 
   /**
    * Returns true if a source has the lease on hold, and no source with a running feeder reports it.
+   * A lease whose end is disputed has the same doubt.
    *
    * @param lease in cluster time
    */
   public boolean isInDoubt(LeaseRecord lease) {
+    return lease.isEndDisputed() || isKeptOnlyByHold(lease);
+  }
+
+  private boolean isKeptOnlyByHold(LeaseRecord lease) {
     return rules.doubtsLeasesOnHold()
         && holds.isAnyHeldOrApproved()
         && lease.holders().stream().anyMatch(holder -> wasOmittedWhileLive(holder, lease))

@@ -1,0 +1,38 @@
+package bindery.store.apply.lease;
+
+import bindery.store.model.Guests;
+import bindery.store.row.BindingRecord;
+import bindery.store.row.DecodedExchange;
+import bindery.store.row.LeaseRecord;
+
+/**
+ * Marks a lease that stays although one of its source's two hosts has reported its end. Routers
+ * keep the lease, because the other host may still serve the client. History must not vouch for it,
+ * because the client may have left. The next grant or renewal clears the mark.
+ */
+record DisputedEnds(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
+  /** Marks the lease of an update that has lost. Call it after the exchange has been applied. */
+  void record(LeaseDecision decision) {
+    BindingRecord holder = decision.holder();
+    if (decision.applies() || holder == null || !decision.candidate().mayEndEarly(exchange)) {
+      return;
+    }
+    LeaseRecord stored = holder.leases().get(decision.update().key());
+    if (stored != null
+        && !stored.isEndDisputed()
+        && stored.isLive(sender.time().second())
+        && isCredible(decision.candidate(), stored)) {
+      overlay.put(holder, stored.withEndDisputed(true), false);
+    }
+  }
+
+  // A journal has the ends of earlier leases, and a wipe on a copy ends all leases of the owner.
+  private boolean isCredible(LeaseCandidate end, LeaseRecord stored) {
+    if (Guests.contains(sender.source(), stored.feeder())) {
+      return exchange.isCurrent() || !sender.isReplaying();
+    }
+    return sender.feeder().hasGuest()
+        && !sender.isReplaying()
+        && end.isReleaseBy(exchange.client());
+  }
+}
