@@ -5,7 +5,6 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -55,12 +54,8 @@ public final class LinkDeleteCommand extends BaseCommand {
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     DeleteLinkResponse response;
     try (ServerList servers = api.servers()) {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-                  .confirmDeletion(name));
+      new PromptContext(confirmation, servers, api.timeout(), err())
+          .promptIfRequired(context -> new LinkPrompt(context).confirmDeletion(name));
       response = new LinkClient(servers, api.timeout()).delete(name, expected);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

@@ -6,7 +6,6 @@ import bindery.apiclient.ServerList;
 import bindery.argument.ArgumentConverters.Name;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -86,12 +85,11 @@ public final class LinkImportKeaCommand extends BaseCommand {
     try (ServerList servers = api.servers()) {
       LinkClient client = new LinkClient(servers, api.timeout());
       LinkImporter importer = LinkImporter.atomic(client, err::println);
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-                  .confirmImport(importer.findLinksInUse(links, source.text())));
+      new PromptContext(confirmation, servers, api.timeout(), err())
+          .promptIfRequired(
+              context ->
+                  new LinkPrompt(context)
+                      .confirmImport(importer.findLinksInUse(links, source.text())));
       outcome = importer.apply(links, source.text());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

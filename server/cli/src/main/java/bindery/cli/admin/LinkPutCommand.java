@@ -5,7 +5,6 @@ import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -129,12 +128,8 @@ public final class LinkPutCommand extends BaseCommand {
         expectedVersion == null ? OptionalLong.empty() : OptionalLong.of(expectedVersion);
     PutLinkResponse response;
     try (ServerList servers = api.servers()) {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new LinkPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-                  .confirmReplacement(link.build()));
+      new PromptContext(confirmation, servers, api.timeout(), err())
+          .promptIfRequired(context -> new LinkPrompt(context).confirmReplacement(link.build()));
       response = new LinkClient(servers, api.timeout()).put(link.build(), expected);
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery link list");

@@ -7,7 +7,6 @@ import bindery.argument.ArgumentConverters.Name;
 import bindery.argument.ArgumentConverters.RaftEndpoint;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -142,12 +141,8 @@ public abstract sealed class MemberCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout)
         throws ApiException, CommandException, InterruptedException {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
-                  .confirmRemoval(name.text()));
+      new PromptContext(confirmation, servers, timeout, err())
+          .promptIfRequired(context -> new MemberPrompt(context).confirmRemoval(name.text()));
     }
 
     @Override
@@ -194,12 +189,8 @@ public abstract sealed class MemberCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout)
         throws ApiException, CommandException, InterruptedException {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new MemberPrompt(new PromptContext(confirmation, servers, timeout, err()))
-                  .confirmRemoval(name.text()));
+      new PromptContext(confirmation, servers, timeout, err())
+          .promptIfRequired(context -> new MemberPrompt(context).confirmRemoval(name.text()));
     }
 
     @Override

@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.LookupClient;
 import bindery.apiclient.ServerList;
 import bindery.base.Plural;
+import bindery.cli.api.LossPrompt;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
 import bindery.v1.ExportLeasesRequest;
@@ -18,6 +19,17 @@ import java.util.function.Predicate;
 /** Lets the prompt of a destructive command read the cluster's state and ask the operator. */
 record PromptContext(
     Confirmation confirmation, ServerList servers, Duration timeout, PrintWriter err) {
+  /** Runs one command's prompt. Returns normally if the command may continue. */
+  @FunctionalInterface
+  interface Prompt {
+    void confirm(PromptContext context) throws ApiException, CommandException, InterruptedException;
+  }
+
+  /** Runs the prompt with this context, by the rules of {@link LossPrompt#runIfRequired}. */
+  void promptIfRequired(Prompt prompt) throws ApiException, CommandException, InterruptedException {
+    LossPrompt.runIfRequired(confirmation, err, () -> prompt.confirm(this));
+  }
+
   /** Blocks and throws as {@link Confirmation#ask} does. */
   void ask(List<String> consequences, String question)
       throws CommandException, InterruptedException {

@@ -5,7 +5,6 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -74,12 +73,8 @@ public final class SettingsSetCommand extends BaseCommand {
   public Integer call() throws CommandException, InterruptedException {
     SetSettingsRequest request = request();
     try (ServerList servers = api.servers()) {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new RetentionPrompt(new PromptContext(confirmation, servers, api.timeout(), err()))
-                  .confirm(request));
+      new PromptContext(confirmation, servers, api.timeout(), err())
+          .promptIfRequired(context -> new RetentionPrompt(context).confirm(request));
       long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
       printMessage("settings changed at revision " + revision);
     } catch (ApiException e) {

@@ -6,7 +6,6 @@ import bindery.apiclient.SourceClient;
 import bindery.argument.ArgumentConverters.Name;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
-import bindery.cli.api.LossPrompt;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -76,12 +75,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout, String source)
         throws ApiException, CommandException, InterruptedException {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
-                  .confirmSweep());
+      new PromptContext(confirmation, servers, timeout, err())
+          .promptIfRequired(context -> new SourcePrompt(context, source).confirmSweep());
     }
 
     @Override
@@ -109,12 +104,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
     @Override
     void confirm(ServerList servers, Duration timeout, String source)
         throws ApiException, CommandException, InterruptedException {
-      LossPrompt.runIfRequired(
-          confirmation,
-          err(),
-          () ->
-              new SourcePrompt(new PromptContext(confirmation, servers, timeout, err()), source)
-                  .confirmRemoval());
+      new PromptContext(confirmation, servers, timeout, err())
+          .promptIfRequired(context -> new SourcePrompt(context, source).confirmRemoval());
     }
 
     @Override
