@@ -24,8 +24,6 @@ public final class NextHopRule {
   public static final String UNCERTAIN =
       "the client has several addresses, and their lifetimes do not show which was granted with the prefix; using the one that expires last";
 
-  public static final Ipv6Prefix LINK_LOCAL = Ipv6Prefix.parse("fe80::/10");
-
   /** Global unicast as IANA assigns it, and unique-local (RFC 4193 3.1). */
   private static final List<Ipv6Prefix> UNICAST =
       Stream.of("2000::/3", "fc00::/7").map(Ipv6Prefix::parse).toList();
@@ -50,8 +48,7 @@ public final class NextHopRule {
 
   /** Returns true if the address can be a next hop. */
   public static boolean isValid(Ipv6Address address) {
-    return LINK_LOCAL.contains(address)
-        || UNICAST.stream().anyMatch(block -> block.contains(address));
+    return address.isLinkLocal() || UNICAST.stream().anyMatch(block -> block.contains(address));
   }
 
   /** Explains why a peer-address that is not {@link #isValid valid} gives no route. */

@@ -141,6 +141,11 @@ public record Ipv6Address(long high, long low) implements Comparable<Ipv6Address
     return (high | low) == 0;
   }
 
+  /** Returns whether this is a link-local unicast address, fe80::/10. */
+  public boolean isLinkLocal() {
+    return high >>> 54 == 0xfe80 >>> 6;
+  }
+
   /** Returns whether this is a multicast address, ff00::/8. */
   public boolean isMulticast() {
     return high >>> 56 == 0xff;

@@ -132,8 +132,7 @@ final class ClientLinks {
   }
 
   private static boolean isGlobal(Ipv6Address address) {
-    boolean isLinkLocal = address.high() >>> 54 == 0xfe80 >>> 6;
-    return !isLinkLocal && !address.isUnspecified() && !address.isMulticast();
+    return !address.isLinkLocal() && !address.isUnspecified() && !address.isMulticast();
   }
 
   /** Returns true if there is more than one link, including unknown ones. */

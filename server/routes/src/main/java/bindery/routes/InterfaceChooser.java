@@ -5,7 +5,6 @@ import bindery.model.Ipv6Address;
 import bindery.routes.ClientLocation.Hop;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
-import bindery.routes.kernel.RouteRules;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -173,7 +172,7 @@ final class InterfaceChooser {
   }
 
   private boolean canProbe(HostInterface port) {
-    return port.kind() == HostInterface.Kind.PORT && RouteRules.isLinkLocal(hop.peer());
+    return port.kind() == HostInterface.Kind.PORT && hop.peer().isLinkLocal();
   }
 
   static String conflict(Ipv6Address link, HostInterface linkPort, HostInterface numbered) {
@@ -183,7 +182,7 @@ final class InterfaceChooser {
 
   private List<HostInterface> interfacesOnLink() {
     List<HostInterface> found = hop.link().isUnspecified() ? List.of() : host.onLink(hop.link());
-    return found.isEmpty() && isOwnHop && !RouteRules.isLinkLocal(hop.peer())
+    return found.isEmpty() && isOwnHop && !hop.peer().isLinkLocal()
         ? host.onLink(hop.peer())
         : found;
   }
@@ -211,7 +210,7 @@ final class InterfaceChooser {
   // proves nothing under a fixed name, because a client may pick a new address for each session.
   private Choice unlessOtherPeer(HostInterface port) {
     if (port.kind() != HostInterface.Kind.PPP
-        || !RouteRules.isLinkLocal(hop.peer())
+        || !hop.peer().isLinkLocal()
         || port.peer().equals(hop.peer())) {
       return new Chosen(port.name());
     }

@@ -7,7 +7,6 @@ import bindery.routes.kernel.CompactRouteMap;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteChange;
-import bindery.routes.kernel.RouteRules;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
@@ -207,7 +206,7 @@ public final class RoutePlan {
     if (row < 0
         || !table.hasFlag(row, ADOPTED)
         || table.hasFlag(row, ENDED)
-        || !RouteRules.isLinkLocal(table.route(row).nextHop())) {
+        || !table.route(row).nextHop().isLinkLocal()) {
       return false;
     }
     claim(row, validLifetime);

@@ -28,8 +28,6 @@ import java.util.Set;
  * because subnets can be renumbered. Immutable after construction.
  */
 public final class SubnetFinder {
-  private static final Ipv6Prefix LINK_LOCAL = Ipv6Prefix.parse("fe80::/10");
-
   private final PrefixTable<Long> byPrefix = new PrefixTable<>();
   private final PrefixTable<Long> byPool = new PrefixTable<>();
   private final Map<Ipv6Address, List<Long>> byRelay = new HashMap<>();
@@ -142,7 +140,7 @@ public final class SubnetFinder {
         .ifPresent(option -> steps.add(byInterfaceId.getOrDefault(option.data(), List.of())));
     relays.stream()
         .map(RelayHop::linkAddress)
-        .filter(link -> !link.isUnspecified() && !LINK_LOCAL.contains(link))
+        .filter(link -> !link.isUnspecified() && !link.isLinkLocal())
         .reduce((outer, inner) -> inner)
         .ifPresent(
             link -> {

@@ -106,7 +106,7 @@ public final class IpInterfaceReader {
       }
       try {
         Ipv6Address address = Ipv6Address.parse(fields.getOrDefault("local", ""));
-        if (!RouteRules.isLinkLocal(address)) {
+        if (!address.isLinkLocal()) {
           addresses.add(
               new HostInterface.Address(
                   address, Integer.parseInt(fields.getOrDefault("prefixlen", ""))));

@@ -52,6 +52,6 @@ public record RouteChange(Kind kind, Route route, long expires) {
         + " metric "
         + METRIC
         + (kind == Kind.REMOVE || expires == KernelRoute.NEVER ? "" : " expires " + expires)
-        + (kind != Kind.REMOVE && RouteRules.isLinkLocal(route.nextHop()) ? " onlink" : "");
+        + (kind != Kind.REMOVE && route.nextHop().isLinkLocal() ? " onlink" : "");
   }
 }

@@ -1,7 +1,6 @@
 package bindery.routes.kernel;
 
 import bindery.base.NextHopRule;
-import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import java.util.List;
 import java.util.Optional;
@@ -42,9 +41,5 @@ public record RouteRules(int shortest) {
     return prefix.length() < shortest
         ? Optional.of("shorter than /" + shortest + ", see --shortest")
         : Optional.empty();
-  }
-
-  public static boolean isLinkLocal(Ipv6Address address) {
-    return NextHopRule.LINK_LOCAL.contains(address);
   }
 }
