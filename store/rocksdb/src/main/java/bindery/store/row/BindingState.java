@@ -33,12 +33,11 @@ public record BindingState(
       List<RemoteId> remoteIds,
       Bytes hardwareAddress,
       List<StoredLease> storedLeases) {
-    this(toSet(relayIds), toSet(remoteIds), hardwareAddress, storedLeases);
-  }
-
-  // Set.copyOf would first build a HashSet.
-  private static <T> Set<T> toSet(List<T> ids) {
-    return ids.size() == 1 ? Set.of(ids.get(0)) : Set.copyOf(ids);
+    this(
+        IdCollections.toSet(relayIds),
+        IdCollections.toSet(remoteIds),
+        hardwareAddress,
+        storedLeases);
   }
 
   /** Returns an immutable list, which the constructor does not copy again. */

@@ -181,13 +181,7 @@ public record DecodedExchange(
 
   private static <T extends Comparable<T>> List<T> decodeIds(
       List<ByteString> encoded, Function<Bytes, T> toId) {
-    if (encoded.size() == 1) {
-      return List.of(toId.apply(bytes(encoded.get(0))));
-    }
-    List<T> ids = new ArrayList<>(encoded.size());
-    for (ByteString id : encoded) {
-      ids.add(toId.apply(bytes(id)));
-    }
+    List<T> ids = IdCollections.list(encoded.size(), i -> toId.apply(bytes(encoded.get(i))));
     return BindingRecord.ascending(ids);
   }
 

@@ -5,7 +5,6 @@ import bindery.model.Bytes;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 
@@ -133,15 +132,7 @@ public final class RowDecoder {
 
   /** Reads one of the two lists that {@link RowEncoder#ids} wrote. */
   <T> List<T> ids(int sizeMax, Function<Bytes, T> toId) {
-    int count = count(IDS_MAX);
-    if (count == 1) {
-      return List.of(toId.apply(lengthPrefixed(sizeMax)));
-    }
-    List<T> ids = new ArrayList<>();
-    for (; count > 0; count--) {
-      ids.add(toId.apply(lengthPrefixed(sizeMax)));
-    }
-    return ids;
+    return IdCollections.list(count(IDS_MAX), index -> toId.apply(lengthPrefixed(sizeMax)));
   }
 
   void skipLengthPrefixed() {
