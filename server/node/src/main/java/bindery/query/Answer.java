@@ -123,28 +123,16 @@ public final class Answer implements AutoCloseable {
    * @return the bytes written; 0 does not mean the end, see {@link #hasEnded}
    */
   public int fill(byte[] page) {
-    if (page.length < PAGE_BYTES_MIN) {
-      throw new IllegalArgumentException(
-          "the page has " + page.length + " bytes (expected at least " + PAGE_BYTES_MIN + ")");
-    }
-    filledBytes = 0;
+    checkSize(page);
     try {
-      if (failure != null) {
-        end(page, failure);
-      } else if (plan instanceof AnswerPlan.Refuse refuse) {
-        refuse(page, refuse);
-      } else if (cursor != null) {
-        writeRows(page, cursor);
-      }
+      return fillOrThrow(page);
     } catch (StoreException e) {
-      rethrowIfCacheOnly(view, e);
       LOG.error(
           "event=store_fault cannot read the store; terminating a leasequery answer; check the disk",
           e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "the server cannot read its store"));
       onStoreFailure.accept(e);
     } catch (RuntimeException e) {
-      rethrowIfCacheOnly(view, e);
       LOG.error(
           "event=answer_fault internal error; terminating a leasequery answer; report a bug", e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
@@ -153,11 +141,26 @@ public final class Answer implements AutoCloseable {
   }
 
   /**
-   * Leaves any failure of a cache-only view to {@link CachedAnswers}, which has the query repeated.
+   * Fills a page like {@link #fill}, but passes each failure to the caller, without a log line or
+   * an error status. The caller must then close the answer.
    */
-  static void rethrowIfCacheOnly(@Nullable StoreView view, RuntimeException failure) {
-    if (view != null && view.isCacheOnly()) {
-      throw failure;
+  int fillOrThrow(byte[] page) {
+    checkSize(page);
+    filledBytes = 0;
+    if (failure != null) {
+      end(page, failure);
+    } else if (plan instanceof AnswerPlan.Refuse refuse) {
+      refuse(page, refuse);
+    } else if (cursor != null) {
+      writeRows(page, cursor);
+    }
+    return filledBytes;
+  }
+
+  private static void checkSize(byte[] page) {
+    if (page.length < PAGE_BYTES_MIN) {
+      throw new IllegalArgumentException(
+          "the page has " + page.length + " bytes (expected at least " + PAGE_BYTES_MIN + ")");
     }
   }
 

@@ -173,12 +173,17 @@ public final class AnswerFactory {
    * Blocks on the store.
    */
   public Answer start(LeaseQuery query, QueryScope scope, ReadPoint point) {
-    return start(views, query, scope, point);
+    try {
+      return startOrThrow(views, query, scope, point);
+    } catch (RuntimeException e) {
+      return failed(query, e, onStoreFailure);
+    }
   }
 
-  /** Starts an answer on a view from the given supplier. */
-  Answer start(Supplier<StoreView> source, LeaseQuery query, QueryScope scope, ReadPoint point) {
-    return start(
+  /** Starts an answer on a view from the given supplier, and passes each failure to the caller. */
+  Answer startOrThrow(
+      Supplier<StoreView> source, LeaseQuery query, QueryScope scope, ReadPoint point) {
+    return open(
         source,
         query,
         scope,
@@ -198,18 +203,20 @@ public final class AnswerFactory {
     Duid duid =
         serverId()
             .orElseThrow(() -> new IllegalStateException("the cluster's DUID is not loaded yet"));
-    return start(
-        views,
-        LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid)),
-        QueryScope.ALL,
-        new ReadPoint(0, 0, nanoClock.getAsLong()),
-        (view, clock) ->
-            new AnswerPlan.Scan(
-                new BindingSelector.All(List.of()), true, Optional.empty(), OptionalLong.empty()),
-        failure -> {});
+    LeaseQuery query = LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid));
+    AnswerPlan plan =
+        new AnswerPlan.Scan(
+            new BindingSelector.All(List.of()), true, Optional.empty(), OptionalLong.empty());
+    ReadPoint point = new ReadPoint(0, 0, nanoClock.getAsLong());
+    Consumer<StoreException> ignore = failure -> {};
+    try {
+      return open(views, query, QueryScope.ALL, point, (view, clock) -> plan, ignore);
+    } catch (RuntimeException e) {
+      return failed(query, e, ignore);
+    }
   }
 
-  private Answer start(
+  private Answer open(
       Supplier<StoreView> source,
       LeaseQuery query,
       QueryScope scope,
@@ -231,9 +238,6 @@ public final class AnswerFactory {
       Answer started = newAnswer(query, scope, plan, clock, view, cursor, onFailure);
       isOwnedByAnswer = true;
       return started;
-    } catch (RuntimeException e) {
-      Answer.rethrowIfCacheOnly(view, e);
-      return failed(query, e, onFailure);
     } finally {
       if (!isOwnedByAnswer) {
         Answer.release(cursor, view);

@@ -15,7 +15,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BiFunction;
 
 /**
  * Builds the reply to a UDP leasequery (RFC 5007 4.4.1): a single message about at most one client
@@ -38,6 +37,26 @@ public final class UdpReplyFactory {
   /** The smallest allowed reply size limit; any reply with a status fits. */
   public static final int REPLY_SIZE_LIMIT_MIN = ReplyEncoder.STATUS_FRAME_SIZE_MAX;
 
+  /** Starts and fills answers. A failure either becomes the answer's status or is thrown. */
+  interface AnswerSource {
+    Answer start(LeaseQuery query, QueryScope scope);
+
+    int fill(Answer answer, byte[] page);
+  }
+
+  /** Reads from the disk if necessary, and turns each failure into an error status. */
+  private record BlockingSource(AnswerFactory answers, ReadPoint point) implements AnswerSource {
+    @Override
+    public Answer start(LeaseQuery query, QueryScope scope) {
+      return answers.start(query, scope, point);
+    }
+
+    @Override
+    public int fill(Answer answer, byte[] page) {
+      return answer.fill(page);
+    }
+  }
+
   private final AnswerFactory answers;
 
   public UdpReplyFactory(AnswerFactory answers) {
@@ -52,18 +71,13 @@ public final class UdpReplyFactory {
    */
   public UdpReply answer(
       LeaseQuery query, QueryScope scope, ReadPoint point, byte[] page, int maxSize) {
-    return answer(
-        query, scope, (asked, allowed) -> answers.start(asked, allowed, point), page, maxSize);
+    return answer(query, scope, new BlockingSource(answers, point), page, maxSize);
   }
 
-  /** Builds the reply from the answers that {@code start} creates. */
+  /** Builds the reply from the answers of the source. */
   UdpReply answer(
-      LeaseQuery query,
-      QueryScope scope,
-      BiFunction<LeaseQuery, QueryScope, Answer> start,
-      byte[] page,
-      int maxSize) {
-    try (Answer answer = start.apply(query, scope)) {
+      LeaseQuery query, QueryScope scope, AnswerSource source, byte[] page, int maxSize) {
+    try (Answer answer = source.start(query, scope)) {
       ClientLinks links = links(query, answer);
       Optional<Link> nearestLink = Optional.empty();
       if (links.hasMultiple() && query.linkAddress().isUnspecified()) {
@@ -74,11 +88,11 @@ public final class UdpReplyFactory {
       }
       if (nearestLink.isPresent()) {
         return answer(
-            query, scope.restrictToLink(nearestLink.get().getName()), start, page, maxSize);
+            query, scope.restrictToLink(nearestLink.get().getName()), source, page, maxSize);
       }
-      return asSingleMessage(answer, query, page)
+      return asSingleMessage(source, answer, query, page)
           .filter(reply -> reply.message().length <= maxSize)
-          .orElseGet(() -> shrinkOrRefuse(query, scope, start, page, maxSize));
+          .orElseGet(() -> shrinkOrRefuse(query, scope, source, page, maxSize));
     }
   }
 
@@ -91,10 +105,11 @@ public final class UdpReplyFactory {
   }
 
   /** Returns the answer as one message; empty if it needs more. */
-  private Optional<UdpReply> asSingleMessage(Answer answer, LeaseQuery query, byte[] page) {
+  private Optional<UdpReply> asSingleMessage(
+      AnswerSource source, Answer answer, LeaseQuery query, byte[] page) {
     int size = 0;
     while (size == 0 && !answer.hasEnded()) {
-      size = answer.fill(page);
+      size = source.fill(answer, page);
     }
     if (answer.result() == Answer.Result.TERMINATED) {
       return Optional.of(terminated(query, answer.status().text(), page));
@@ -116,13 +131,9 @@ public final class UdpReplyFactory {
   }
 
   private UdpReply shrinkOrRefuse(
-      LeaseQuery query,
-      QueryScope scope,
-      BiFunction<LeaseQuery, QueryScope, Answer> start,
-      byte[] page,
-      int maxSize) {
+      LeaseQuery query, QueryScope scope, AnswerSource source, byte[] page, int maxSize) {
     return query.wantsRelayData()
-        ? answer(query.withoutRelayData(), scope, start, page, maxSize)
+        ? answer(query.withoutRelayData(), scope, source, page, maxSize)
         : requireTcp(query, "the binding is too large for a datagram", page);
   }
 

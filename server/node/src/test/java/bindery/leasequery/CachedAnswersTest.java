@@ -9,8 +9,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import bindery.leasequery.RawRequestor.Message;
+import bindery.query.CachedAnswers;
 import bindery.query.QueryStoreFixture;
 import bindery.store.StoreView;
+import bindery.store.model.StoreException;
+import bindery.tls.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,11 +33,13 @@ final class CachedAnswersTest {
   private static final int CLIENTS = 40;
   private static final String SHARED_REMOTE = "00000009ffff";
 
+  @AutoClose private final CapturedLog log = new CapturedLog(CachedAnswers.class);
   private final QueryStoreFixture store;
   private final LeasequeryFixture fixture;
   private final Queue<String> diskReaders = new ConcurrentLinkedQueue<>();
   private final AtomicReference<StoreView> lastView = new AtomicReference<>();
   private volatile CompletableFuture<Boolean> disk = CompletableFuture.completedFuture(true);
+  private volatile Runnable beforePinning = () -> {};
   private volatile Runnable afterPinning = () -> {};
 
   CachedAnswersTest(@TempDir Path directory) throws IOException {
@@ -57,6 +63,7 @@ final class CachedAnswersTest {
         };
     fixture.cacheOnlyViews =
         () -> {
+          beforePinning.run();
           StoreView view = store.cacheOnlyView();
           afterPinning.run();
           return view;
@@ -167,6 +174,48 @@ final class CachedAnswersTest {
       }
       assertThat(fixture.stats().bindingsSent).hasValue(3 * CLIENTS);
     }
+  }
+
+  @Test
+  void udpAndTcp_cacheMiss_logsNothing() throws IOException {
+    assertBothAreAnsweredByScanThreads();
+
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void udpAndTcp_storeFailsOnTheEventLoop_areLeftToAScanThread() throws IOException {
+    beforePinning =
+        () -> {
+          throw new StoreException("injected");
+        };
+
+    assertBothAreAnsweredByScanThreads();
+
+    assertThat(log.lines()).isEmpty();
+  }
+
+  @Test
+  void udpAndTcp_bugOnTheEventLoop_isLoggedAndLeftToAScanThread() throws IOException {
+    beforePinning =
+        () -> {
+          throw new AssertionError("injected");
+        };
+
+    assertBothAreAnsweredByScanThreads();
+
+    assertThat(log.lines())
+        .isNotEmpty()
+        .allMatch(line -> line.startsWith("ERROR event=answer_fault "));
+  }
+
+  private void assertBothAreAnsweredByScanThreads() throws IOException {
+    try (RawUdpRequestor udp = RawUdpRequestor.connect(fixture);
+        RawRequestor tcp = fixture.connect()) {
+      assertHasClient(udp.send(byAddress(1, 7)).read(), 7);
+      assertThat(tcp.send(byRemoteId(1, SHARED_REMOTE)).readAnswer()).hasSize(CLIENTS + 1);
+    }
+    assertThat(diskReaders).hasSize(2);
   }
 
   @Test

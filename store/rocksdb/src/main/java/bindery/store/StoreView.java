@@ -540,11 +540,6 @@ public final class StoreView implements AutoCloseable {
     return UnchangedDetector.open(checkOpen(), time, source, feeder, session);
   }
 
-  /** Returns whether this view comes from {@link BindingStore#cacheOnlyView}. */
-  public boolean isCacheOnly() {
-    return pinned.isCacheOnly();
-  }
-
   /**
    * Opens another view of the same snapshot, with its own read time. It reads no row, so it also
    * succeeds for a cache-only view whose metadata has left the memory. The caller closes it.

@@ -1,6 +1,7 @@
 package bindery.leasequery.answer;
 
 import bindery.query.AdmissionListener;
+import bindery.query.CacheResult;
 import bindery.query.CachedAnswers;
 import bindery.query.QueryScope;
 import bindery.query.SharedBarrier;
@@ -80,11 +81,12 @@ public final class AnswerBatcher {
       for (Request request : admitted) {
         AnswerPump pump = request.pump();
         if (pump.admit(point)) {
-          CachedAnswers.Completed answer = cached.tcpAnswer(request.query(), request.scope(), page);
-          if (answer == null) {
-            pumps.add(pump);
+          CacheResult<CachedAnswers.Completed> result =
+              cached.tcpAnswer(request.query(), request.scope(), page);
+          if (result instanceof CacheResult.Hit<CachedAnswers.Completed> hit) {
+            completed.add(pump.takeCompleted(hit.value(), page));
           } else {
-            completed.add(pump.takeCompleted(answer, page));
+            pumps.add(pump);
           }
         }
       }

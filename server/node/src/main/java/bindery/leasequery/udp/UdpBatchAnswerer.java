@@ -2,6 +2,7 @@ package bindery.leasequery.udp;
 
 import bindery.leasequery.answer.ServerContext;
 import bindery.query.AdmissionListener;
+import bindery.query.CacheResult;
 import bindery.query.CachedAnswers;
 import bindery.query.QueryScope;
 import bindery.query.UdpReply;
@@ -56,22 +57,22 @@ final class UdpBatchAnswerer implements AdmissionListener<UdpBatchAnswerer.Reque
 
   private void answerFromCache(List<Request> batch, ReadPoint point) {
     List<Outcome> outcomes = new ArrayList<>(batch.size());
-    List<Request> declined = new ArrayList<>();
+    List<Request> missed = new ArrayList<>();
     byte[] page = server.scanExecutor().page();
     try (CachedAnswers cached = server.cachedAnswers(point)) {
       for (Request request : batch) {
-        UdpReply reply =
+        CacheResult<UdpReply> result =
             cached.udpReply(
                 request.query(), request.scope(), page, request.datagram().maxReplySize());
-        if (reply == null) {
-          declined.add(request);
+        if (result instanceof CacheResult.Hit<UdpReply> hit) {
+          outcomes.add(new Outcome(request, hit.value(), ""));
         } else {
-          outcomes.add(new Outcome(request, reply, ""));
+          missed.add(request);
         }
       }
     }
-    if (!declined.isEmpty()) {
-      answerFromDisk(declined, point);
+    if (!missed.isEmpty()) {
+      answerFromDisk(missed, point);
     }
     receiver.accept(outcomes);
   }
