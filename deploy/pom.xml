@@ -213,6 +213,7 @@
           <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <bindery.package>${project.build.directory}/bindery-${project.version}.tar.gz</bindery.package>
+            <bindery.cpu.reports>${project.build.directory}/failsafe-reports</bindery.cpu.reports>
             <bindery.debs>${project.build.directory}</bindery.debs>
             <bindery.sample>${project.basedir}/sample</bindery.sample>
             <bindery.store.sources>${project.basedir}/../store/rocksdb/src/main/java</bindery.store.sources>
