@@ -31,6 +31,31 @@ spec:
     - { name: leasequery, port: 547, targetPort: leasequery }
     - { name: leasequery-tls, port: 5473, targetPort: leasequery-tls }
 ---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: bindery
+  labels: { app.kubernetes.io/name: bindery }
+spec:
+  podSelector:
+    matchLabels: { app.kubernetes.io/name: bindery }
+  policyTypes: [ Ingress ]
+  ingress:
+    # Only members may reach the Raft port. The label also selects replacements, such as the pods of bindery-b.
+    - from:
+        - podSelector:
+            matchLabels: { app.kubernetes.io/name: bindery }
+      ports:
+        - { protocol: TCP, port: 5471 }
+    # All other ports stay open. Each default port begins a range, because some network plugins ignore endPort.
+    - ports:
+        - { protocol: TCP, port: 1, endPort: 546 }
+        - { protocol: TCP, port: 547, endPort: 5469 }
+        - { protocol: TCP, port: 5470 }
+        - { protocol: TCP, port: 5472 }
+        - { protocol: TCP, port: 5473, endPort: 65535 }
+        - { protocol: UDP }
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

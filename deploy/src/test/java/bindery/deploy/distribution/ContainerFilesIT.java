@@ -13,6 +13,8 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.LabelSelector;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
@@ -30,7 +32,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,6 +49,7 @@ final class ContainerFilesIT {
   private static final Pattern VARIABLE = Pattern.compile("BINDERY_[A-Z_]+");
   private static final Pattern PORT = Pattern.compile(":(\\d+)\"?$");
   private static final int GRACE_SECONDS = 120; // as in the Debian systemd unit
+  private static final int RAFT_PORT = 5471;
   private static final Set<String> PORTS = Set.of("547", "5470", "5471", "5472", "5473");
 
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
@@ -53,6 +58,28 @@ final class ContainerFilesIT {
           "ConfigMap", ConfigMap.class,
           "PodDisruptionBudget", PodDisruptionBudget.class,
           "StatefulSet", StatefulSet.class);
+
+  /** Declares the fields of networking.k8s.io/v1 that the manifest's policy may use. */
+  record NetworkPolicy(String apiVersion, String kind, ObjectMeta metadata, Spec spec) {
+    record Spec(LabelSelector podSelector, List<String> policyTypes, List<Rule> ingress) {}
+
+    /** Admits the peers to the ports. Without peers, it admits every address. */
+    record Rule(@Nullable List<Peer> from, List<PortRange> ports) {
+      boolean admits(String protocol, int port) {
+        return ports.stream().anyMatch(range -> range.contains(protocol, port));
+      }
+    }
+
+    record Peer(LabelSelector podSelector) {}
+
+    /** Covers all ports of the protocol if {@code port} is absent. */
+    record PortRange(String protocol, @Nullable Integer port, @Nullable Integer endPort) {
+      boolean contains(String otherProtocol, int number) {
+        return protocol.equals(otherProtocol)
+            && (port == null || (port <= number && number <= (endPort == null ? port : endPort)));
+      }
+    }
+  }
 
   @TempDir private static Path directory = Path.of("");
 
@@ -231,9 +258,49 @@ final class ContainerFilesIT {
           }
         });
     for (JsonNode object : objects) {
-      HasMetadata parsed = strict.treeToValue(object, KINDS.get(object.get("kind").asText()));
-      assertThat(parsed.getApiVersion()).isEqualTo(object.get("apiVersion").asText());
+      String kind = object.get("kind").asText();
+      if (kind.equals("NetworkPolicy")) {
+        assertThat(strict.treeToValue(object, NetworkPolicy.class).apiVersion())
+            .isEqualTo("networking.k8s.io/v1");
+      } else {
+        HasMetadata parsed = strict.treeToValue(object, KINDS.get(kind));
+        assertThat(parsed.getApiVersion()).isEqualTo(object.get("apiVersion").asText());
+      }
     }
+  }
+
+  @Test
+  void kubernetes_networkPolicy_closesOnlyTheRaftPortToOthers() throws IOException {
+    ObjectMapper mapper = new ObjectMapper();
+    NetworkPolicy.Spec policy =
+        mapper.treeToValue(objectOfKind("NetworkPolicy"), NetworkPolicy.class).spec();
+    // The pods of a replacement StatefulSet, such as bindery-b, have the same labels.
+    LabelSelector members =
+        mapper.treeToValue(objectOfKind("StatefulSet").at("/spec/selector"), LabelSelector.class);
+
+    assertThat(policy.podSelector()).isEqualTo(members);
+    assertThat(policy.policyTypes()).containsExactly("Ingress");
+    assertThat(policy.ingress())
+        .filteredOn(rule -> rule.admits("TCP", RAFT_PORT))
+        .singleElement()
+        .satisfies(
+            rule -> assertThat(rule.from()).containsExactly(new NetworkPolicy.Peer(members)));
+    List<NetworkPolicy.Rule> open =
+        policy.ingress().stream().filter(rule -> rule.from() == null).toList();
+    assertThat(closedPorts(open, "TCP")).containsExactly(RAFT_PORT);
+    assertThat(closedPorts(open, "UDP")).isEmpty();
+    // A network plugin without support for endPort opens only the first port of each range.
+    assertThat(open.stream().flatMap(rule -> rule.ports().stream()))
+        .filteredOn(range -> range.protocol().equals("TCP"))
+        .extracting(NetworkPolicy.PortRange::port)
+        .contains(547, 5470, 5472, 5473);
+  }
+
+  private static List<Integer> closedPorts(List<NetworkPolicy.Rule> rules, String protocol) {
+    return IntStream.rangeClosed(1, 65_535)
+        .filter(port -> rules.stream().noneMatch(rule -> rule.admits(protocol, port)))
+        .boxed()
+        .toList();
   }
 
   @Test
