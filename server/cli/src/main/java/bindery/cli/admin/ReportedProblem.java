@@ -6,8 +6,6 @@ import bindery.v1.ProveResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -58,23 +56,22 @@ record ReportedProblem(
 
   /** Returns each problem of these nodes once, beginning with those that can cost routes. */
   static List<ReportedProblem> merge(List<ProveResponse> responses) {
-    Map<List<?>, ReportedProblem> merged = new LinkedHashMap<>();
+    NodeGrouper<ReportedProblem> grouper = new NodeGrouper<>();
     for (ProveResponse response : responses) {
       for (ReportedProblem problem : of(response)) {
-        merged.merge(
+        grouper.add(
+            response.getNode(),
             List.of(problem.subject, problem.verdict, problem.canCostRoutes),
-            problem,
-            ReportedProblem::withNodesOf);
+            problem);
       }
     }
-    return merged.values().stream()
+    return grouper.groups().stream()
+        .map(group -> group.message().withNodes(group.nodes()))
         .sorted(Comparator.comparing(problem -> !problem.canCostRoutes))
         .toList();
   }
 
-  private ReportedProblem withNodesOf(ReportedProblem other) {
-    Set<String> all = new LinkedHashSet<>(nodes);
-    all.addAll(other.nodes);
+  private ReportedProblem withNodes(Set<String> all) {
     return new ReportedProblem(verdict, text, canCostRoutes, subject, all);
   }
 

@@ -13,11 +13,7 @@ import bindery.v1.MemberStatus;
 import bindery.v1.Role;
 import bindery.v1.StatusResponse;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -98,14 +94,14 @@ public final class StatusCommand extends BaseCommand {
                   status.getWarningsList().stream().map(text -> status.getNode() + ": " + text))
           .toList();
     }
-    Map<String, Set<String>> nodesByText = new LinkedHashMap<>();
+    NodeGrouper<String> grouper = new NodeGrouper<>();
     for (StatusResponse status : responses) {
       for (String text : status.getWarningsList()) {
-        nodesByText.computeIfAbsent(text, unused -> new LinkedHashSet<>()).add(status.getNode());
+        grouper.add(status.getNode(), text, text);
       }
     }
-    return nodesByText.entrySet().stream()
-        .map(entry -> String.join(", ", entry.getValue()) + ": " + entry.getKey())
+    return grouper.groups().stream()
+        .map(group -> String.join(", ", group.nodes()) + ": " + group.message())
         .toList();
   }
 
