@@ -67,7 +67,7 @@ final class KeaChecksRun {
   }
 
   private void breakSettings() throws IOException {
-    reload(
+    kea.reload(
         SubscriberNetwork.keaConfig(false, List.of())
             .leaseFile("/var/lib/kea/other.csv", 5)
             .remove("store-extended-info"));
@@ -97,7 +97,7 @@ final class KeaChecksRun {
     awaitWarnings("check missed-grants of feeder kea-ha");
     awaitWarnings("has no recent confirmation from its feeder kea-ha");
 
-    reload(rightConfig(true, "other.csv"));
+    kea.reload(rightConfig(true, "other.csv"));
     grantPrefixes();
     awaitWarnings("bindery source remove-feeder kea1 kea-csv");
     var unused = testbed.bindery("source", "remove-feeder", "kea1", "kea-csv");
@@ -109,7 +109,7 @@ final class KeaChecksRun {
 
   // With a new lease file, Kea grants the same prefixes again, like a server in another VRF.
   private void feedOverlappingServer() throws IOException {
-    reload(rightConfig(false, "vrf.csv"));
+    kea.reload(rightConfig(false, "vrf.csv"));
     RestartableProcess feeder = startFeeder("kea2", "kea-csv", "--follow");
     await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
     grantPrefixes();
@@ -148,12 +148,6 @@ final class KeaChecksRun {
     feeder.setEnvironment(Map.of("KEA_DHCP_DATA_DIR", kea.leaseDirectory().toString()));
     feeder.start();
     return feeder;
-  }
-
-  private void reload(KeaConfig config) throws IOException {
-    kea.saveConfig(config);
-    // Kea refuses a reload during a lease file cleanup.
-    await().atMost(TIMEOUT).until(() -> kea.command("config-reload").path("result").asInt() == 0);
   }
 
   private void grantPrefixes() throws IOException {

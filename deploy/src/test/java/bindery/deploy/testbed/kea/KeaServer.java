@@ -131,10 +131,22 @@ public final class KeaServer implements AutoCloseable {
     Files.move(next, configFile(), StandardCopyOption.ATOMIC_MOVE);
   }
 
-  /** Saves a configuration, and fails unless the running Kea loads it. */
+  /**
+   * Saves a configuration, and fails unless the running Kea loads it. Kea refuses a reload during a
+   * lease file cleanup, so this method repeats it until the cleanup has ended.
+   */
   public void reload(KeaConfig changed) throws IOException {
     saveConfig(changed);
-    requireSuccess(command("config-reload"));
+    requireSuccess(
+        await()
+            .atMost(START_TIMEOUT)
+            .pollInSameThread()
+            .pollDelay(Duration.ZERO)
+            .until(
+                () -> command("config-reload"),
+                response ->
+                    CLEANUP_RUNNING_MESSAGES.stream()
+                        .noneMatch(response.path("text").asText()::contains)));
   }
 
   /** Gives Kea its own wall clock, from the next start. */
