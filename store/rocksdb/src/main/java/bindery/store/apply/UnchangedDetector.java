@@ -4,7 +4,6 @@ import bindery.log.v1.Exchange;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
-import bindery.log.v1.ItemResultOrBuilder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
@@ -41,6 +40,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the exchanges of one feed batch that would change no row of a snapshot, and replaces each
@@ -73,6 +73,7 @@ public final class UnchangedDetector {
   private final RowEncoder marked = new RowEncoder(64);
   private final Set<LinkHint> sampledHints = new HashSet<>();
   private final SweepHolds holds;
+  private final boolean hasHold;
   private int samples;
   private boolean dependsOnHold;
 
@@ -84,6 +85,9 @@ public final class UnchangedDetector {
     this.source = source;
     this.feeder = feeder;
     holds = new SweepHolds(reader);
+    hasHold =
+        holds.find(source.getId()).isPresent()
+            && (rules.doubtsLeasesOnHold() || holds.isAnyMonitored());
     links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
     links.registerSource(source.getId(), source.getName());
   }
@@ -163,8 +167,7 @@ public final class UnchangedDetector {
               && (outcome == null
                   || (outcome.getOutcome() == ItemResult.Outcome.STALE
                       && outcome.getConflictsCount() == 0))) {
-            result.set(
-                next, unchanged(outcome == null ? ItemResult.getDefaultInstance() : outcome));
+            result.set(next, unchanged(outcome));
           }
         }
       } while (++next < items.size() && !overlay.isFull());
@@ -174,9 +177,7 @@ public final class UnchangedDetector {
 
   private void mark(LeaseKey lease) {
     CompactLeaseList.append(marked, lease);
-    dependsOnHold |=
-        (rules.doubtsLeasesOnHold() || holds.isAnyMonitored())
-            && holds.mayBeOnHold(source.getId(), lease);
+    dependsOnHold |= hasHold && holds.mayBeOnHold(source.getId(), lease);
   }
 
   // An exchange with a grant time or CLT in the future is never replaced. The rules treat such a
@@ -218,15 +219,15 @@ public final class UnchangedDetector {
     }
   }
 
-  private Item unchanged(ItemResultOrBuilder outcome) {
-    return Item.newBuilder()
-        .setUnchanged(
-            Unchanged.newBuilder()
-                .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
-                .addAllStaleLeases(outcome.getStaleLeasesList())
-                .setNewerCltt(outcome.getNewerCltt())
-                .setSyncGeneration(source.getSyncGeneration())
-                .setSweepSteps(source.getSweepSteps()))
-        .build();
+  private Item unchanged(ItemResult.@Nullable Builder stale) {
+    Unchanged.Builder unchanged =
+        Unchanged.newBuilder()
+            .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
+            .setSyncGeneration(source.getSyncGeneration())
+            .setSweepSteps(source.getSweepSteps());
+    if (stale != null) {
+      unchanged.addAllStaleLeases(stale.getStaleLeasesList()).setNewerCltt(stale.getNewerCltt());
+    }
+    return Item.newBuilder().setUnchanged(unchanged).build();
   }
 }

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ public final class HistoryWriter {
   private final long now;
   private final LevelRules rules;
   private final Supplier<SourceClocks> clocks;
-  private final Predicate<LeaseRecord> isOnHold;
+  private final Holds holds;
   private final Map<BindingKey, EndedPeriods.Builder> open = new LinkedHashMap<>();
   private final List<Finished> finished = new ArrayList<>();
   private final List<byte[]> purged = new ArrayList<>();
@@ -59,17 +58,22 @@ public final class HistoryWriter {
 
   private record Finished(long time, HistoryRecord record) {}
 
-  /**
-   * Creates a writer. {@code isOnHold} tests whether only a hold keeps a lease, which it gets in
-   * cluster time.
-   */
+  /** Finds the leases that only a sweep on hold keeps, or whose end is disputed. */
+  public interface Holds {
+    /** Rules out most leases without reading a row. Needs no conversion to cluster time. */
+    boolean mayBeInDoubt(LeaseRecord stored);
+
+    /** Returns true if the client may have released the lease, which is in cluster time. */
+    boolean isInDoubt(LeaseRecord lease);
+  }
+
   public HistoryWriter(
       RowReader reader,
       LevelRules rules,
       ClusterTime time,
       Supplier<SourceClocks> clocks,
-      Predicate<LeaseRecord> isOnHold) {
-    this.isOnHold = isOnHold;
+      Holds holds) {
+    this.holds = holds;
     this.clocks = clocks;
     this.reader = reader;
     now = time.second();
@@ -135,7 +139,7 @@ public final class HistoryWriter {
             .setHostname(lease.hostname())
             .setSource(rules.recordsPeriodSource() ? lease.firstSource() : 0)
             .setLineAssumed(lease.isLineAssumed());
-    if (lease.cltt() < Math.min(earliest, until - 1) && isOnHold.test(lease)) {
+    if (lease.cltt() < Math.min(earliest, until - 1) && holds.isInDoubt(lease)) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(lease.cltt()));
     } else if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
@@ -147,11 +151,11 @@ public final class HistoryWriter {
 
   /** Returns true if only a hold keeps the lease, and its period is not recorded yet. */
   public boolean hasPeriodOnHold(LeaseRecord stored) {
-    if (!rules.doubtsLeasesOnHold()) {
-      return false;
+    if (!holds.mayBeInDoubt(stored)) {
+      return false; // saves reading the clocks
     }
     LeaseRecord lease = clocks.get().toClusterTime(stored);
-    return lease.hasOpenPeriod(now) && isOnHold.test(lease);
+    return lease.hasOpenPeriod(now) && holds.isInDoubt(lease);
   }
 
   /**

@@ -121,7 +121,7 @@ public final class Overlay {
       RowReader reader, LevelRules rules, ClusterTime time, SweepHolds holds, LinkResolver links) {
     this.holds = holds;
     HoldDoubts doubts = new HoldDoubts(reader, holds, rules, time.second());
-    history = new HistoryWriter(reader, rules, time, this::clocks, doubts::isInDoubt);
+    history = new HistoryWriter(reader, rules, time, this::clocks, doubts);
     this.reader = reader;
     counts = new LeaseCounts(reader);
     relayLinks = new RelayLinks(reader);

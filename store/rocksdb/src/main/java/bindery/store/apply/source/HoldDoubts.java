@@ -5,6 +5,7 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
+import bindery.store.history.HistoryWriter;
 import bindery.store.history.SourceActivity;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>The doubt follows from the sweep's job, so it must be recorded before the job stops showing
  * it: when the lease ends, returns or expires. Serves one write or one lookup.
  */
-public final class HoldDoubts {
+public final class HoldDoubts implements HistoryWriter.Holds {
   private final RowReader reader;
   private final SweepHolds holds;
   private final LevelRules rules;
@@ -54,12 +55,18 @@ public final class HoldDoubts {
     return sweep.getResyncEnded() == 0 ? latest : Math.min(latest, sweep.getResyncEnded());
   }
 
+  @Override
+  public boolean mayBeInDoubt(LeaseRecord stored) {
+    return rules.doubtsLeasesOnHold() && (stored.isEndDisputed() || holds.isAnyHeldOrApproved());
+  }
+
   /**
    * Returns true if a source has the lease on hold, and no source with a running feeder reports it.
    * A lease whose end is disputed has the same doubt.
    *
    * @param lease in cluster time
    */
+  @Override
   public boolean isInDoubt(LeaseRecord lease) {
     return lease.isEndDisputed() || isKeptOnlyByHold(lease);
   }
