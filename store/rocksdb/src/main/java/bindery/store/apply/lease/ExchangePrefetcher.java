@@ -6,15 +6,16 @@ import bindery.store.model.RejectedItemException;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decodes the exchanges of a feed group a few at a time and prefetches the rows they will need,
- * because one multi-get is cheaper than separate reads.
+ * Decodes the exchanges of a feed group a few at a time and prefetches their bindings, because one
+ * multi-get is cheaper than separate reads. For missing rows it costs more, so the prefetching
+ * stops once a whole window has only new clients, as in a first import. No result depends on it.
  */
 public final class ExchangePrefetcher {
   /**
@@ -29,6 +30,7 @@ public final class ExchangePrefetcher {
   private final LinkResolver links;
   private final List<Slot> window = new ArrayList<>(WINDOW_SIZE);
   private int windowStart;
+  private boolean isPrefetching = true;
 
   private record Slot(
       @Nullable DecodedExchange exchange, @Nullable RejectedItemException rejection) {}
@@ -41,7 +43,8 @@ public final class ExchangePrefetcher {
   }
 
   /**
-   * Returns the exchange of an item, with its predicted rows prefetched into the overlay.
+   * Returns the exchange of an item, with its predicted binding usually prefetched into the
+   * overlay.
    *
    * @throws RejectedItemException if the exchange is invalid
    */
@@ -62,19 +65,19 @@ public final class ExchangePrefetcher {
   private void fillWindow(int first, Overlay overlay) {
     window.clear();
     windowStart = first;
-    Map<BindingKey, DecodedExchange> likely = new LinkedHashMap<>();
+    Set<BindingKey> likely = new LinkedHashSet<>();
     for (int i = first; i < Math.min(items.size(), first + WINDOW_SIZE); i++) {
       Slot next = decode(items.get(i));
       window.add(next);
       DecodedExchange exchange = next.exchange();
-      if (exchange != null && exchange.client() != null) {
+      if (isPrefetching && exchange != null && exchange.client() != null) {
         OptionalInt link = links.byHint(exchange.hint(source), exchange.relayData());
         if (link.isPresent()) {
-          likely.put(new BindingKey(link.getAsInt(), exchange.client()), exchange);
+          likely.add(new BindingKey(link.getAsInt(), exchange.client()));
         }
       }
     }
-    overlay.prefetch(likely);
+    isPrefetching = isPrefetching && overlay.prefetch(likely);
   }
 
   private Slot decode(Item item) {

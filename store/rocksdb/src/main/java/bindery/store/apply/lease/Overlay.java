@@ -26,7 +26,6 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.BindingState;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.DecodedExchange;
 import bindery.store.row.FormerBinding;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
@@ -284,38 +283,29 @@ public final class Overlay {
   }
 
   /**
-   * Reads in bulk the binding that each exchange probably targets, and the lease rows where that
-   * binding does not exist.
+   * Reads in bulk the bindings that the next exchanges probably target. Lease rows are read singly:
+   * they are needed mostly for new leases, and a bulk read must look up each missing row twice.
+   *
+   * @return false if it has looked for bindings, and none of them exists
    */
-  void prefetch(Map<BindingKey, DecodedExchange> likely) {
+  boolean prefetch(Set<BindingKey> likely) {
     prefetched.clear(); // left over from exchanges that were rejected before their lookup
-    List<Map.Entry<BindingKey, DecodedExchange>> unread = new ArrayList<>();
-    List<byte[]> bindingKeys = new ArrayList<>();
-    for (Map.Entry<BindingKey, DecodedExchange> each : likely.entrySet()) {
-      if (!bindings.containsKey(each.getKey())) {
-        unread.add(each);
-        bindingKeys.add(each.getKey().toBytes());
+    List<BindingKey> unread = new ArrayList<>();
+    List<byte[]> keys = new ArrayList<>();
+    for (BindingKey key : likely) {
+      if (!bindings.containsKey(key)) {
+        unread.add(key);
+        keys.add(key.toBytes());
       }
     }
-    List<byte @Nullable []> found = reader.getAll(ColumnFamily.BINDING, bindingKeys);
-    List<LeaseKey> leases = new ArrayList<>();
-    List<byte[]> leaseKeys = new ArrayList<>();
+    List<byte @Nullable []> found = reader.getAll(ColumnFamily.BINDING, keys);
+    boolean isAnyStored = false;
     for (int i = 0; i < unread.size(); i++) {
       byte[] row = found.get(i);
-      prefetched.put(unread.get(i).getKey(), row == null ? ABSENT : row);
-      if (row == null) {
-        for (DecodedExchange.DecodedLease lease : unread.get(i).getValue().leases()) {
-          if (!leasesRead.containsKey(lease.key())) {
-            leases.add(lease.key());
-            leaseKeys.add(Keys.lease(Keys.GLOBAL_SPACE, lease.key()));
-          }
-        }
-      }
+      prefetched.put(unread.get(i), row == null ? ABSENT : row);
+      isAnyStored |= row != null;
     }
-    List<byte @Nullable []> owners = reader.getAll(ColumnFamily.LEASE, leaseKeys);
-    for (int i = 0; i < leases.size(); i++) {
-      leasesRead.put(leases.get(i), decodeOwner(owners.get(i)));
-    }
+    return isAnyStored || unread.isEmpty();
   }
 
   private static LeaseOwnerRow decodeOwner(byte @Nullable [] row) {
