@@ -218,6 +218,9 @@ public final class ItemMapper {
 
   private static ByteString options(ByteString options, IgnoredParts ignored)
       throws InvalidItemException {
+    if (options.isEmpty()) {
+      return options;
+    }
     OptionBlock block = OptionBlock.parse(options, RejectReason.BAD_OPTIONS, "options");
     if (options.size() <= OPTIONS_BYTES_MAX) {
       return options;

@@ -140,13 +140,11 @@ final class RelayChain {
       }
       kept.add(option);
     }
-    block
-        .error()
-        .ifPresent(
-            error ->
-                ignored.add(
-                    RejectReason.BAD_RELAY,
-                    inOptions(number) + error + "; the truncated option is dropped"));
+    if (block.error().isPresent()) {
+      ignored.add(
+          RejectReason.BAD_RELAY,
+          inOptions(number) + block.error().get() + "; the truncated option is dropped");
+    }
     return block.error().isEmpty() && kept.size() == block.options().size()
         ? hop
         : withOptions(hop, kept);

@@ -55,7 +55,8 @@ public record ClientLine(Bytes relayData, List<Duid> relayIds, List<RemoteId> re
   }
 
   private boolean matches(ClientLine other, boolean comparesPeer) {
-    if (!relayIds.equals(other.relayIds) || !remoteIds.equals(other.remoteIds)) {
+    if (!BindingRecord.areSameIds(relayIds, other.relayIds)
+        || !BindingRecord.areSameIds(remoteIds, other.remoteIds)) {
       return false;
     }
     // Below level 6, a direct exchange cleared the relay data but kept the ids. For such a binding,

@@ -203,7 +203,17 @@ public final class BindingRecord {
   }
 
   public boolean hasIds(List<Duid> relays, List<RemoteId> remotes) {
-    return relayIds.equals(relays) && remoteIds.equals(remotes);
+    return areSameIds(relayIds, relays) && areSameIds(remoteIds, remotes);
+  }
+
+  /** Compares two lists of ids. Unlike {@link List#equals}, it creates no iterators. */
+  public static <T> boolean areSameIds(List<T> ids, List<T> others) {
+    int count = ids.size();
+    boolean areSame = count == others.size();
+    for (int i = 0; areSame && i < count; i++) {
+      areSame = ids.get(i).equals(others.get(i));
+    }
+    return areSame;
   }
 
   public boolean hasRelaysOf(DecodedExchange exchange) {

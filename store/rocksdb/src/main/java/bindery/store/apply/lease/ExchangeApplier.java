@@ -139,7 +139,10 @@ public final class ExchangeApplier {
             : null;
     observer.recordExchange(exchange, hint, links.bySubnet(hint), decisions, origin, overlay, now);
     if (rules.acceptsGuests()) {
-      decisions.forEach(new TakeoverEvidence(exchange, sender, overlay, sizeCheck)::record);
+      TakeoverEvidence evidence = new TakeoverEvidence(exchange, sender, overlay, sizeCheck);
+      for (LeaseDecision decision : decisions) {
+        evidence.record(decision);
+      }
     }
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);

@@ -77,13 +77,14 @@ public final class SyncMarks {
   }
 
   private MarkPage page(MarkPage.Id id) {
-    return pages.computeIfAbsent(
-        id,
-        unused -> {
-          byte[] row =
-              obsolete.contains(id.source()) ? null : reader.get(ColumnFamily.META, id.toKey());
-          return row == null ? new MarkPage() : MarkPage.decode(row);
-        });
+    MarkPage page = pages.get(id);
+    if (page == null) {
+      byte[] row =
+          obsolete.contains(id.source()) ? null : reader.get(ColumnFamily.META, id.toKey());
+      page = row == null ? new MarkPage() : MarkPage.decode(row);
+      pages.put(id, page);
+    }
+    return page;
   }
 
   /** Adds the changes since the last call to the batch. */
