@@ -126,7 +126,7 @@ public final class LinkMergePlanner {
     merge.drafts.values().forEach(draft -> draft.isKept = kept.contains(draft.name));
     Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
     targets.forEach(merge::removeFromOtherLinks);
-    merge.removeReassignedSelectors(targets);
+    merge.removeReassignedSelectors(targets, isComplete);
     merge.moveToSuccessors();
     targets.forEach((link, draft) -> merge.add(link, draft, isComplete));
     List<String> unchanged =
@@ -236,7 +236,8 @@ public final class LinkMergePlanner {
   }
 
   // A relay address or interface-id that stayed on its former link would keep attracting leases.
-  private void removeReassignedSelectors(Map<KeaLink, LinkDraft> targets) {
+  // Several links can share one, so a link that an incomplete list omits may still have it.
+  private void removeReassignedSelectors(Map<KeaLink, LinkDraft> targets, boolean isComplete) {
     PrefixTable<LinkDraft> byRelay = new PrefixTable<>();
     Set<Bytes> interfaceIds = new HashSet<>();
     targets.forEach(
@@ -246,7 +247,7 @@ public final class LinkMergePlanner {
           interfaceIds.addAll(link.interfaceIds());
         });
     for (LinkDraft draft : drafts.values()) {
-      if (!draft.before.subnetIds.isEmpty()) {
+      if (!draft.before.subnetIds.isEmpty() && (isComplete || draft.isClaimed)) {
         draft.after.aliases.removeIf(
             alias -> {
               List<LinkDraft> owners = byRelay.longestMatch(alias).values();

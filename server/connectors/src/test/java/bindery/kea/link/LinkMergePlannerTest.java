@@ -38,6 +38,33 @@ final class LinkMergePlannerTest {
         .containsExactly(0, 1);
   }
 
+  @Test
+  void plan_restoringOneOfTwoLinksOfAPort_leavesTheOtherItsInterfaceId() {
+    KeaLink modems = withInterfaceId(link("s/1", "2001:db8:1::/64", "", 1L));
+    KeaLink routers = withInterfaceId(link("s/2", "2001:db8:2::/64", "", 2L));
+
+    assertThat(restore(routers, modems)).containsExactly("s/2");
+  }
+
+  @Test
+  void plan_restoringOneOfTwoLinksOfARelay_leavesTheOtherItsAlias() {
+    KeaLink modems = link("s/1", "2001:db8:1::/64", "2001:db8:ff::1", 1L);
+    KeaLink routers = link("s/2", "2001:db8:2::/64", "2001:db8:ff::1", 2L);
+
+    assertThat(restore(routers, modems)).containsExactly("s/2");
+  }
+
+  /** Returns the names of the links that change when a deleted link is imported by itself. */
+  private List<String> restore(KeaLink deleted, KeaLink other) {
+    apply("s", deleted, other);
+    stored.remove(deleted.name());
+    return LinkMergePlanner.plan(List.of(deleted), false, "s", List.copyOf(stored.values()))
+        .changes()
+        .stream()
+        .map(LinkMergePlanner.Change::name)
+        .toList();
+  }
+
   private static KeaLink withInterfaceId(KeaLink link) {
     return new KeaLink(
         link.name(),
