@@ -25,7 +25,8 @@ public final class WarningMonitor implements AutoCloseable {
           "warning=(behind|clock|gap|unconfirmed)|did not acknowledge a lease update"
               + "|event=(not_ready|member_lost|member-stands-still|leader|disk-"
               + "|clock-|follower_too_slow|partial_partition|leasequery_waiting|repeats_left_out"
-              + "|feed_tried_again|feed_waits|feed_goes_on|kea_cluster_unreachable)");
+              + "|feed_tried_again|feed_waits|feed_goes_on|kea_cluster_unreachable)"
+              + "|^Warning: source \\S+ is behind,");
 
   // Lines without an event are from libraries, which report pauses and timeouts.
   private static final Pattern WARNING = Pattern.compile("(WARN|ERROR) .*event=|^Warning: ");
