@@ -25,10 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param copy true if the update was read from a page or a whole file instead of received live
  * @param now cluster time, in seconds since 2000
  */
-record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now, LevelRules rules) {
-  /** An exchange this close to its server's clock has just happened. */
-  static final long FRESH_SECONDS = 60;
-
+record ConflictResolver(
+    long cltt, boolean copy, ItemOrigin origin, FeederContext sender, long now, LevelRules rules) {
   private static final long SAME_SECOND_SLACK = 2;
 
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
@@ -45,7 +43,7 @@ record ConflictResolver(long cltt, boolean copy, ItemOrigin origin, long now, Le
         rules.distrustsOldRowsOfSlowClocks()
             && writer != origin.feeder()
             && storedCltt <= now
-            && Math.abs(cltt - slowerNow()) > FRESH_SECONDS;
+            && !sender.isFresh(cltt);
     return isOldRow ? cltt > storedCltt : isNewerThan(storedCltt);
   }
 

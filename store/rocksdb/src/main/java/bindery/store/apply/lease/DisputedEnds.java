@@ -29,7 +29,7 @@ record DisputedEnds(DecodedExchange exchange, FeederContext sender, Overlay over
   // A journal has the ends of earlier leases, and a wipe on a copy ends all leases of the owner.
   private boolean isCredible(LeaseCandidate end, LeaseRecord stored) {
     if (Guests.contains(sender.source(), stored.feeder())) {
-      return exchange.isCurrent() || !sender.isReplaying();
+      return sender.isLastRow(exchange);
     }
     return sender.feeder().hasGuest()
         && !sender.isReplaying()

@@ -112,7 +112,7 @@ public final class ExchangeApplier {
     LinkHint hint = exchange.hint(origin.source());
 
     ConflictResolver resolver =
-        new ConflictResolver(exchange.cltt(), exchange.copy(), origin, now, rules);
+        new ConflictResolver(exchange.cltt(), exchange.copy(), origin, sender, now, rules);
     if (exchange.leases().isEmpty()) {
       return sender.feeder().hasGuest()
           ? staleResult()
@@ -147,7 +147,10 @@ public final class ExchangeApplier {
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
     if (result != null && rules.acceptsGuests()) {
-      decisions.forEach(new DisputedEnds(exchange, sender, overlay)::record);
+      DisputedEnds disputedEnds = new DisputedEnds(exchange, sender, overlay);
+      for (LeaseDecision decision : decisions) {
+        disputedEnds.record(decision);
+      }
     }
     return conflicts == null ? result : conflicts.addConflicts(result, marker);
   }

@@ -7,12 +7,15 @@ import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.ServerClock;
+import bindery.store.row.DecodedExchange;
 
 /**
  * Gives the lease rules the feeder that sent an item, its source and the cluster time. The rules
  * record their findings in the feeder's row, which the caller writes. Not thread-safe.
  */
 public final class FeederContext {
+  private static final long FRESH_SECONDS = 60;
+
   private final SourceOrBuilder source;
   private final Feeder.Builder feeder;
   private final ClusterTime time;
@@ -50,6 +53,19 @@ public final class FeederContext {
   /** Returns true while the feeder may send old rows of a journal. */
   boolean isReplaying() {
     return feeder.hasGuest() ? feeder.getGuestOrBuilder().getIsReplaying() : feeder.getSyncOpen();
+  }
+
+  /** Returns true unless a later row of a journal may still undo the exchange. */
+  boolean isLastRow(DecodedExchange exchange) {
+    return exchange.isCurrent() || !isReplaying();
+  }
+
+  /**
+   * Returns true if an exchange with this CLT has just happened by its server's clock. Only such an
+   * exchange shows that the server's clock, and not its data, is behind a stored time.
+   */
+  boolean isFresh(long cltt) {
+    return Math.abs(cltt - serverTime()) <= FRESH_SECONDS;
   }
 
   ClusterTime time() {

@@ -53,9 +53,9 @@ record GuestRule(
       return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
     // A journal can have a new grant with the same CLT after the release.
-    boolean isLastRow = exchange.isCurrent() || !sender.isReplaying();
     return end.isReleaseBy(exchange.client())
-        && (exchange.cltt() > stored.cltt() || (exchange.cltt() == stored.cltt() && isLastRow));
+        && (exchange.cltt() > stored.cltt()
+            || (exchange.cltt() == stored.cltt() && sender.isLastRow(exchange)));
   }
 
   private boolean overlapsOtherClient(LeaseKey lease) {

@@ -72,8 +72,8 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
   // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
   private boolean isInFuture(long stored) {
     long serverTime = sender.serverTime();
-    boolean isFresh = Math.abs(exchange.cltt() - serverTime) <= ConflictResolver.FRESH_SECONDS;
-    long now = isFresh ? serverTime : Math.max(serverTime, sender.time().second());
+    long now =
+        sender.isFresh(exchange.cltt()) ? serverTime : Math.max(serverTime, sender.time().second());
     return stored > now + CLOCK_ERROR_SECONDS;
   }
 
