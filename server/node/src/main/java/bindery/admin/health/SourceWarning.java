@@ -132,7 +132,8 @@ public record SourceWarning(
         "To make the guest or waiting feeder the owner, stop the other feeder, and reload the remaining one"
             + " (systemctl reload). If the guest or waiting feeder is on a copied host, stop that"
             + " feeder instead. After you have stopped a guest, run"
-            + " bindery source remove-feeder {source} GUEST, and reload the owner"),
+            + " bindery source remove-feeder {source} GUEST with the guest's name, and reload the"
+            + " owner"),
     /** The certificate of a long-running feeder expires soon. */
     CERTIFICATE(
         "certificate",
