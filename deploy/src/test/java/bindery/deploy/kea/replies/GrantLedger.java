@@ -33,6 +33,10 @@ final class GrantLedger {
       return new Grant(lease, client, line, isRegistered, from, time);
     }
 
+    Grant startingAt(long time) {
+      return new Grant(lease, client, line, isRegistered, time, until);
+    }
+
     boolean isPrefix() {
       return lease.startsWith("prefix/");
     }
@@ -53,13 +57,16 @@ final class GrantLedger {
   }
 
   /**
-   * Records a grant.
+   * Records a grant. Kea made it at some time between the client's first transmission and the
+   * reply. So the client is sure of it only from the reply on, and Kea may keep it that much
+   * longer.
    *
+   * @param grant its times count from the first transmission
    * @param storesLine false if Kea keeps the relay data that the client's lease already has
    */
-  void grant(Grant grant, boolean storesLine) {
+  void grant(Grant grant, long replied, boolean storesLine) {
     String address = address(grant.lease());
-    Grant before = latest.put(address, grant);
+    Grant before = latest.put(address, grant.startingAt(replied));
     Grant stored = keas.get(address);
     Grant withLine =
         !storesLine && stored != null && stored.client().equals(grant.client()) ? stored : grant;
@@ -70,13 +77,13 @@ final class GrantLedger {
             withLine.line(),
             grant.isRegistered(),
             grant.from(),
-            grant.until());
+            grant.until() + replied - grant.from());
     if (stored != null) {
-      keasEarlier.add(stored.endingAt(Math.min(stored.until(), grant.from())));
+      keasEarlier.add(stored.endingAt(Math.min(stored.until(), replied)));
     }
     keas.put(address, inKea);
     if (before != null) {
-      earlier.add(before.endingAt(Math.min(before.until(), grant.from())));
+      earlier.add(before.endingAt(Math.min(before.until(), replied)));
     }
     Grant known = confirmed.get(address);
     if (known != null
@@ -91,7 +98,7 @@ final class GrantLedger {
   void override(Grant grant) {
     // The command sends back the relay data that Kea had stored, also for another client.
     SubscriberLine line = keas.getOrDefault(address(grant.lease()), grant).line();
-    grant(grant, false);
+    grant(grant, grant.from(), false);
     keas.put(
         address(grant.lease()),
         new Grant(grant.lease(), grant.client(), line, false, grant.from(), grant.until()));

@@ -29,9 +29,8 @@ import java.util.stream.Collectors;
  * Compares the lease history with the {@link GrantLedger}, once. In each second, the history must
  * have the true holder on the true line, or say that it does not know.
  *
- * <p>The ledger has the time at which a client sent its message, and Kea and the feeder see it a
- * little later. So the truth of the previous second also counts. So does what Kea stored instead,
- * because the cluster cannot know more.
+ * <p>The feeder sees a change a little later than the client. So the truth of the previous second
+ * also counts. So does what Kea stored instead, because the cluster cannot know more.
  */
 final class HistoryJudge {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);

@@ -59,7 +59,7 @@ final class Subscriber {
   void ask(int type) throws IOException {
     long sent = System.currentTimeMillis();
     boolean storesLine = type == RawDhcpMessage.RENEW || type == RawDhcpMessage.REBIND;
-    client.send(type, line.hops()).forEach(lease -> record(lease, sent, storesLine));
+    record(client.send(type, line.hops()), sent, storesLine);
   }
 
   /** Renews by unicast from a leased address; does nothing if the client has none. */
@@ -73,7 +73,7 @@ final class Subscriber {
       long sent = System.currentTimeMillis();
       List<RawDhcpOption> reply =
           DhcpTransport.unicast(client.message(RawDhcpMessage.RENEW), text(address.get().key()));
-      client.accept(reply).forEach(lease -> record(lease, sent, false));
+      record(client.accept(reply), sent, false);
     }
   }
 
@@ -122,16 +122,22 @@ final class Subscriber {
     String lease = "address/" + HEX.formatHex(octets) + "/128";
     ledger.grant(
         new GrantLedger.Grant(lease, duid(), line, true, sent, sent + REGISTERED_SECONDS * 1_000L),
+        System.currentTimeMillis(),
         true);
   }
 
-  private void record(DhcpLease lease, long sent, boolean storesLine) {
-    if (lease.validSeconds() == 0) {
-      ledger.withdraw(lease.key(), duid(), sent);
-    } else {
-      long until = sent + lease.validSeconds() * 1_000;
-      ledger.grant(
-          new GrantLedger.Grant(lease.key(), duid(), line, false, sent, until), storesLine);
+  private void record(List<DhcpLease> reply, long sent, boolean storesLine) {
+    long replied = System.currentTimeMillis();
+    for (DhcpLease lease : reply) {
+      if (lease.validSeconds() == 0) {
+        ledger.withdraw(lease.key(), duid(), sent);
+      } else {
+        long until = sent + lease.validSeconds() * 1_000;
+        ledger.grant(
+            new GrantLedger.Grant(lease.key(), duid(), line, false, sent, until),
+            replied,
+            storesLine);
+      }
     }
   }
 }
