@@ -51,6 +51,7 @@ public final class CoverageTracker {
             ? ahead + DELIVERY_SECONDS
             : 0,
         coverage.getConfirmed() ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil()) : 0,
+        coverage.getInterrupted(),
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())
             : 0,

@@ -436,6 +436,14 @@ public record LevelRules(long level, EntryLimits limits) {
     return level >= 10;
   }
 
+  /**
+   * If a live lease goes to another client while a feeder is closing a gap, the former holder is
+   * certain only up to the start of that gap.
+   */
+  public boolean doubtsHolderReplacedAfterGap() {
+    return level >= 10;
+  }
+
   /** A session can be a guest's, or ask that its resync puts all omitted leases on hold. */
   public boolean acceptsGuests() {
     return level >= 10;

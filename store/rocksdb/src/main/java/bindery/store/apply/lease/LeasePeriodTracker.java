@@ -74,8 +74,7 @@ final class LeasePeriodTracker {
       return start(lease, effectiveTime);
     }
     if (!isSameLocation(holder, target, decision.line()) || expiry(existing) < effectiveTime) {
-      Reason reason = reasonForLeaving(holder, target);
-      history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+      endReplaced(holder, existing, reasonForLeaving(holder, target));
       return start(lease, effectiveTime);
     }
     if (expiry(existing) > now && expiry(lease) <= now) {
@@ -210,8 +209,25 @@ final class LeasePeriodTracker {
     if (put.verdict().overrules()) {
       endBackdated(holder, existing, reason);
     } else {
-      history.endPeriod(holder, existing, effectiveTime, existing.cltt(), reason);
+      endReplaced(holder, existing, reason);
     }
+  }
+
+  /**
+   * Ends the period of a lease that this exchange replaces. A server gives a live lease to another
+   * client after a release, which may have been lost in a gap. That gap ends when the resync
+   * begins, but the lease is stored until the resync's sweep reaches it.
+   */
+  private void endReplaced(BindingRecord holder, LeaseRecord existing, Reason reason) {
+    long earliest = effectiveTime;
+    if (rules.doubtsHolderReplacedAfterGap()
+        && feeder.isInterrupted()
+        && reason == Reason.REASSIGNED
+        && expiry(existing) >= effectiveTime) {
+      long lastKnown = Math.max(toClusterTime(existing.cltt()), feeder.coveredUntil() - 1);
+      earliest = Math.min(earliest, lastKnown);
+    }
+    history.endPeriod(holder, existing, earliest, effectiveTime, existing.cltt(), reason);
   }
 
   private LeaseRecord start(LeaseRecord lease, long since) {
