@@ -84,7 +84,7 @@ final class KeaLookupsRun {
   private static KeaConfig config(KeaVersion version, int subnets) throws IOException {
     KeaConfig config =
         new KeaConfig(version)
-            .reclaimEvery(5)
+            .reclaimEvery(0)
             .set("valid-lifetime", 86_400)
             .log("ERROR", "kea-dhcp6")
             .hook("lease_cmds")
@@ -107,6 +107,10 @@ final class KeaLookupsRun {
         actions.put(router.duid(), router.act(online.contains(router.duid())));
       }
       finishRound(actions);
+      // Kea's own timer could reclaim a lease that it is granting again, and so forget the grant.
+      if (round % 2 == 1) {
+        kea.execute("leases-reclaim", "{ \"remove\": false }");
+      }
     }
     Map<String, Action> deletions = new HashMap<>();
     List<JsonNode> held = heldLeases();
