@@ -148,7 +148,8 @@ public final class UnchangedDetector {
             Long.MAX_VALUE,
             feeder.getId(),
             0,
-            new FeederState(0, state.futureAfter(), 0, false, 0, false, state.reportsClock()));
+            new FeederState(
+                0, state.futureAfter(), 0, FeederState.NO_GAP, 0, false, state.reportsClock()));
     FeederContext sender = FeederContext.forDryRun(source, feeder, time);
     int next = 0;
     while (next < items.size()) {

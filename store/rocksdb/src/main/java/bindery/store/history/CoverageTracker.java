@@ -51,7 +51,9 @@ public final class CoverageTracker {
             ? ahead + DELIVERY_SECONDS
             : 0,
         coverage.getConfirmed() ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil()) : 0,
-        coverage.getInterrupted(),
+        coverage.getInterrupted()
+            ? DhcpTime.ofUnixSeconds(coverage.getAccountedUntil())
+            : FeederState.NO_GAP,
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())
             : 0,

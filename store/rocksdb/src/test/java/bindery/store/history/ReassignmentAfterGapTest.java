@@ -5,6 +5,7 @@ import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.OpenSession;
 import bindery.store.apply.ApplyFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,24 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
     assertThat(unknown(201, 230)).containsExactly("END_UNKNOWN 201..230");
     assertThat(unknown(231, 290)).isEmpty();
     assertThat(periods(231, 290)).singleElement().asString().startsWith("Y 230..");
+  }
+
+  @Test
+  void firstResyncOfAnotherFeeder_keepsTheConfirmedTimeCertain() {
+    var unused = grant(LEVEL_SUPPORTED);
+    tick(200);
+    ApplyFixture.Feed successor =
+        cluster.feed(
+            OpenSession.newBuilder()
+                .setSource("kea")
+                .setFeeder("two")
+                .setEpoch(1)
+                .setLongRunning(true));
+    send(successor, 200, BEGIN_SYNC);
+    send(successor, 230, at(230, Y).put(P).item());
+
+    assertThat(unknown(1, 89)).isEmpty();
+    assertThat(unknown(201, 229)).isNotEmpty();
   }
 
   @Test

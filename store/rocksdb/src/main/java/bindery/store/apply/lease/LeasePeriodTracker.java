@@ -221,10 +221,9 @@ final class LeasePeriodTracker {
   private void endReplaced(BindingRecord holder, LeaseRecord existing, Reason reason) {
     long earliest = effectiveTime;
     if (rules.doubtsHolderReplacedAfterGap()
-        && feeder.isInterrupted()
         && reason == Reason.REASSIGNED
         && expiry(existing) >= effectiveTime) {
-      long lastKnown = Math.max(toClusterTime(existing.cltt()), feeder.coveredUntil() - 1);
+      long lastKnown = Math.max(toClusterTime(existing.cltt()), feeder.gapStart() - 1);
       earliest = Math.min(earliest, lastKnown);
     }
     history.endPeriod(holder, existing, earliest, effectiveTime, existing.cltt(), reason);
