@@ -1,31 +1,37 @@
 package bindery.released;
 
+import bindery.v1.Ack;
+import bindery.v1.AdminGrpc;
 import bindery.v1.Alive;
 import bindery.v1.Batch;
 import bindery.v1.BeginSync;
 import bindery.v1.Coverage;
 import bindery.v1.EndReason;
+import bindery.v1.EndSync;
 import bindery.v1.Exchange;
 import bindery.v1.FeedGrpc;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
 import bindery.v1.Finding;
 import bindery.v1.Item;
+import bindery.v1.JobStatus;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.LeaseUpdate.Operation;
 import bindery.v1.Open;
 import bindery.v1.RelayHop;
 import bindery.v1.ReportFindingsRequest;
+import bindery.v1.StatusRequest;
+import bindery.v1.StatusResponse;
 import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import io.grpc.stub.StreamObserver;
+import io.grpc.stub.BlockingClientCall;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -52,12 +58,14 @@ public final class EveryField {
    *
    * @param arguments HOST:PORT of a node's API, the source, and a digit that keeps the addresses of
    *     two runs apart
-   * @throws Exception if any item is not accepted
+   * @throws Exception if any item has an unexpected result
    */
   public static void main(String[] arguments) throws Exception {
     ManagedChannel channel = NettyChannelBuilder.forTarget(arguments[0]).usePlaintext().build();
     try {
-      new EveryField(arguments[1], Integer.parseInt(arguments[2])).feed(channel);
+      EveryField feeder = new EveryField(arguments[1], Integer.parseInt(arguments[2]));
+      feeder.feed(channel);
+      feeder.feedFromTwoHosts(channel);
     } finally {
       channel.shutdownNow();
     }
@@ -82,12 +90,7 @@ public final class EveryField {
             item(exchange(9).addLeases(put(9).setOperation(Operation.END).setEndedAt(CLTT + 90))),
             item(exchange(2).addLeases(put(0).setValid(INFINITE).setRegistered(true))),
             Item.newBuilder().setAlive(Alive.getDefaultInstance()).build(),
-            Item.newBuilder()
-                .setCoverage(
-                    Coverage.newBuilder()
-                        .setSince(CLTT)
-                        .setUntil(System.currentTimeMillis() / 1_000))
-                .build(),
+            coverage(),
             Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build(),
             item(granted(8).setCopy(true)),
             item(granted(7).setCltt(CLTT - 60).setCurrent(true)),
@@ -96,25 +99,11 @@ public final class EveryField {
                     .addLeases(put(7).setOperation(Operation.END).setEndReasonAssumed(true))
                     .setCurrent(true)),
             item(granted(6).setCltt(CLTT - 60).setCurrent(true)));
-    CompletableFuture<FeedResponse> acked = new CompletableFuture<>();
-    StreamObserver<FeedRequest> stream = FeedGrpc.newStub(channel).stream(new AckObserver(acked));
-    stream.onNext(
-        FeedRequest.newBuilder()
-            .setOpen(Open.newBuilder().setSource(source).setFeeder("every-field").setEpoch(5))
-            .build());
-    stream.onNext(
-        FeedRequest.newBuilder()
-            .setBatch(
-                Batch.newBuilder()
-                    .setFirstSequence(1)
-                    .addAllItems(items)
-                    .setSourceClockMillis(System.currentTimeMillis() - 1_500))
-            .build());
-    FeedResponse response = acked.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-    if (response.getAck().getThroughSequence() != items.size()
-        || response.getAck().getResultsCount() > 0) {
-      throw new IllegalStateException("not accepted as it stands: " + response);
-    }
+    send(
+        channel,
+        Open.newBuilder().setSource(source).setFeeder("every-field").setEpoch(5),
+        0,
+        items);
     Finding.Builder finding =
         Finding.newBuilder()
             .setName("every-field")
@@ -132,25 +121,90 @@ public final class EveryField {
                     .build());
   }
 
-  /** Completes with the first acknowledgement. */
-  private record AckObserver(CompletableFuture<FeedResponse> acked)
-      implements StreamObserver<FeedResponse> {
-    @Override
-    public void onNext(FeedResponse response) {
-      if (response.hasAck()) {
-        acked.complete(response);
+  /**
+   * Feeds a second source from two hosts: a guest beside its owner, and then a takeover whose
+   * resync puts leases on hold. One of them returns.
+   */
+  private void feedFromTwoHosts(ManagedChannel channel) throws Exception {
+    Open owner =
+        Open.newBuilder()
+            .setSource(source + "-hosts")
+            .setFeeder("owner")
+            .setMode(Open.Mode.LONG_RUNNING)
+            .setEpoch(1)
+            .build();
+    Item begin = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
+    Item end = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+    List<Item> leases = new ArrayList<>();
+    for (int client = 21; client <= 26; client++) {
+      leases.add(item(granted(client)));
+    }
+    send(channel, owner.toBuilder(), 0, List.of(begin, leases.get(0), end, coverage()));
+    send(channel, owner.toBuilder(), 0, leases.subList(1, leases.size()));
+
+    send(
+        channel,
+        owner.toBuilder().setFeeder("owner.guest").setGuestOf("owner"),
+        2,
+        List.of(
+            item(granted(21).setCltt(CLTT + 10)),
+            item(granted(27)),
+            // Refused: the first disputes the lease, and the second would reassign one.
+            item(ended(22, EndReason.RELEASED).setCltt(CLTT - 10)),
+            item(exchange(28).setCltt(CLTT + 10).addLeases(granted(23).getLeases(0)))));
+
+    Open.Builder successor = owner.toBuilder().setEpoch(2).setTakesOver(true);
+    send(channel, successor, 0, List.of(begin, leases.get(1), leases.get(2), end));
+    awaitHold(channel, owner.getSource());
+    send(channel, successor.clearTakesOver(), 0, List.of(leases.get(3)));
+  }
+
+  private static void awaitHold(ManagedChannel channel, String source) throws InterruptedException {
+    for (int attempt = 0; attempt < 10 * TIMEOUT_SECONDS; attempt++) {
+      StatusResponse status =
+          AdminGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+              .status(StatusRequest.getDefaultInstance());
+      if (status.getJobsList().stream()
+          .anyMatch(
+              job ->
+                  job.getSource().equals(source) && job.getKind() == JobStatus.Kind.SWEEP_HELD)) {
+        return;
       }
+      Thread.sleep(100);
     }
+    throw new IllegalStateException("the sweep of source " + source + " did not go on hold");
+  }
 
-    @Override
-    public void onError(Throwable failure) {
-      acked.completeExceptionally(failure);
+  /** Sends one batch in a new session, and expects that this many items are not accepted. */
+  private static void send(ManagedChannel channel, Open.Builder open, int refused, List<Item> items)
+      throws Exception {
+    BlockingClientCall<FeedRequest, FeedResponse> stream =
+        FeedGrpc.newBlockingV2Stub(channel)
+            .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
+            .stream();
+    stream.write(FeedRequest.newBuilder().setOpen(open).build());
+    long last = stream.read().getOpened().getLastSequence();
+    stream.write(
+        FeedRequest.newBuilder()
+            .setBatch(
+                Batch.newBuilder()
+                    .setFirstSequence(last + 1)
+                    .addAllItems(items)
+                    .setSourceClockMillis(System.currentTimeMillis() - 1_500))
+            .build());
+    Ack ack = stream.read().getAck();
+    stream.halfClose();
+    if (ack.getThroughSequence() != last + items.size() || ack.getResultsCount() != refused) {
+      throw new IllegalStateException("expected " + refused + " items with a result: " + ack);
     }
+  }
 
-    @Override
-    public void onCompleted() {
-      acked.completeExceptionally(new IllegalStateException("ended without an acknowledgement"));
-    }
+  private static Item coverage() {
+    return Item.newBuilder()
+        .setCoverage(
+            Coverage.newBuilder().setSince(CLTT).setUntil(System.currentTimeMillis() / 1_000))
+        .build();
   }
 
   private static Item item(Exchange.Builder exchange) {
@@ -226,7 +280,7 @@ public final class EveryField {
 
   private Exchange.Builder exchange(int client) {
     return Exchange.newBuilder()
-        .setClient(hex("0003000102005e20e" + number + "0" + client))
+        .setClient(hex("0003000102005e20e" + number + "%02d".formatted(client)))
         .setCltt(CLTT);
   }
 
