@@ -150,7 +150,7 @@ public final class EveryField {
             item(granted(21).setCltt(CLTT + 10)),
             item(granted(27)),
             // Refused: the first disputes the lease, and the second would reassign one.
-            item(ended(22, EndReason.RELEASED).setCltt(CLTT - 10)),
+            item(ended(25, EndReason.RELEASED).setCltt(CLTT - 10)),
             item(exchange(28).setCltt(CLTT + 10).addLeases(granted(23).getLeases(0)))));
 
     Open.Builder successor = owner.toBuilder().setEpoch(2).setTakesOver(true);
