@@ -20,7 +20,7 @@ record FeedContext(
       Supplier<StoreView> views) {
     return new FeedContext(
         proposer,
-        new ProposalBatcher(proposer, metrics),
+        new ProposalBatcher(proposer, metrics, limits.retryTimeout()),
         new ByteBudget(limits.bytesMax()),
         limits,
         metrics,

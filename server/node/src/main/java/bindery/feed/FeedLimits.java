@@ -1,17 +1,25 @@
 package bindery.feed;
 
 import bindery.base.Plural;
+import java.time.Duration;
 
 /**
- * Holds the limits on the feed's memory use. All must be positive.
+ * Holds the limits on the feed's memory use and retries. All sizes must be positive.
  *
  * @param streamBytesMax unacknowledged bytes at which a stream stops reading
  * @param streamBatchesMax unacknowledged batches per stream
  * @param bytesMax unacknowledged bytes of all streams
  * @param streamsMax open streams at this node
+ * @param retryTimeout how long after its first proposal a refused segment is proposed again
  */
-public record FeedLimits(long streamBytesMax, int streamBatchesMax, long bytesMax, int streamsMax) {
-  public static final FeedLimits DEFAULT = new FeedLimits(1 << 20, 256, 32 << 20, 1_024);
+public record FeedLimits(
+    long streamBytesMax,
+    int streamBatchesMax,
+    long bytesMax,
+    int streamsMax,
+    Duration retryTimeout) {
+  public static final FeedLimits DEFAULT =
+      new FeedLimits(1 << 20, 256, 32 << 20, 1_024, Duration.ofSeconds(3));
 
   public FeedLimits {
     if (streamBytesMax < 1 || streamBatchesMax < 1 || bytesMax < 1 || streamsMax < 1) {
@@ -23,5 +31,9 @@ public record FeedLimits(long streamBytesMax, int streamBatchesMax, long bytesMa
                   Plural.of(bytesMax, "byte"),
                   Plural.of(streamsMax, "stream")));
     }
+  }
+
+  FeedLimits withRetryTimeout(Duration timeout) {
+    return new FeedLimits(streamBytesMax, streamBatchesMax, bytesMax, streamsMax, timeout);
   }
 }

@@ -44,8 +44,6 @@ final class ProposalBatcher implements AutoCloseable {
   /** An entry of this size accepts no more segments. */
   static final int ENTRY_BYTES_TARGET = 96 << 10;
 
-  static final Duration RETRY_TIMEOUT = Duration.ofSeconds(3);
-
   private static final long LINGER_NANOS_MAX = Duration.ofMillis(30).toNanos();
 
   private static final int GAP_RETRIES_MAX = 3;
@@ -53,22 +51,28 @@ final class ProposalBatcher implements AutoCloseable {
 
   private final PriorityProposer proposer;
   private final FeedMetrics metrics;
+  private final Duration retryTimeout;
   private final LongUnaryOperator lingerNanos;
   private final BackgroundRunner runner = new BackgroundRunner("feed-acks");
 
-  @GuardedBy("this") private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
+  @GuardedBy("this")
+  private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
 
-  @GuardedBy("this") private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
+  @GuardedBy("this")
+  private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
 
-  @GuardedBy("this") private boolean proposing;
+  @GuardedBy("this")
+  private boolean proposing;
 
-  @GuardedBy("this") private boolean paused;
+  @GuardedBy("this")
+  private boolean paused;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
-  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics) {
+  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics, Duration retryTimeout) {
     // A wait for feeders that send nothing at most doubles the latency of an entry.
-    this(proposer, metrics, latency -> Math.min(latency, LINGER_NANOS_MAX));
+    this(proposer, metrics, retryTimeout, latency -> Math.min(latency, LINGER_NANOS_MAX));
   }
 
   /**
@@ -77,9 +81,14 @@ final class ProposalBatcher implements AutoCloseable {
    * @param lingerNanos maps the last entry's latency to the longest wait for its feeders, in
    *     nanoseconds
    */
-  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics, LongUnaryOperator lingerNanos) {
+  ProposalBatcher(
+      PriorityProposer proposer,
+      FeedMetrics metrics,
+      Duration retryTimeout,
+      LongUnaryOperator lingerNanos) {
     this.proposer = proposer;
     this.metrics = metrics;
+    this.retryTimeout = retryTimeout;
     this.lingerNanos = lingerNanos;
   }
 
@@ -149,16 +158,19 @@ final class ProposalBatcher implements AutoCloseable {
     return entry;
   }
 
-  @GuardedBy("this") private SegmentScheduler scheduler(ProposalPriority priority) {
+  @GuardedBy("this")
+  private SegmentScheduler scheduler(ProposalPriority priority) {
     return priority == ProposalPriority.LIVE ? live : bulk;
   }
 
-  @GuardedBy("this") private void offer(SessionQueue queue) {
+  @GuardedBy("this")
+  private void offer(SessionQueue queue) {
     live.offer(queue);
     bulk.offer(queue);
   }
 
-  @GuardedBy("this") private void removeWaiting(List<BatchSegment> segments) {
+  @GuardedBy("this")
+  private void removeWaiting(List<BatchSegment> segments) {
     for (BatchSegment segment : segments) {
       scheduler(segment.priority()).removeWaiting(segment);
     }
@@ -188,7 +200,8 @@ final class ProposalBatcher implements AutoCloseable {
     drain();
   }
 
-  @GuardedBy("this") private void linger(
+  @GuardedBy("this")
+  private void linger(
       SegmentScheduler scheduler, List<SessionQueue> openSessions, long latencyNanos) {
     if (scheduler.onEntryCompleted(openSessions) && !closed) {
       long waitNanos = lingerNanos.applyAsLong(latencyNanos);
@@ -197,7 +210,8 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void onPartApplied(ProposedEntry.Part part, Result result) {
+  @GuardedBy("this")
+  private void onPartApplied(ProposedEntry.Part part, Result result) {
     SessionQueue queue = part.queue();
     BatchSegment segment = part.segment();
     GroupResult group = result.getApply().getGroups(part.group());
@@ -217,7 +231,8 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private void onPartFailed(
+  @GuardedBy("this")
+  private void onPartFailed(
       ProposedEntry.Part part, @Nullable Result result, @Nullable Throwable error) {
     Status status;
     if (error != null) {
@@ -238,22 +253,25 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  private static boolean isWithinRetryTimeout(BatchSegment segment) {
-    return System.nanoTime() - segment.firstProposedNanos < RETRY_TIMEOUT.toNanos();
+  private boolean isWithinRetryTimeout(BatchSegment segment) {
+    return System.nanoTime() - segment.firstProposedNanos < retryTimeout.toNanos();
   }
 
-  @GuardedBy("this") private void requeue(SessionQueue queue, BatchSegment segment) {
+  @GuardedBy("this")
+  private void requeue(SessionQueue queue, BatchSegment segment) {
     queue.requeue(segment);
     scheduler(segment.priority()).addWaiting(segment);
   }
 
-  @GuardedBy("this") private void fail(SessionQueue queue, Status status) {
+  @GuardedBy("this")
+  private void fail(SessionQueue queue, Status status) {
     queue.discard();
     queue.fail(status);
     removeWaiting(queue.takeWaiting());
   }
 
-  @GuardedBy("this") private void pause() {
+  @GuardedBy("this")
+  private void pause() {
     if (!paused && !closed) {
       paused = true;
       var unused = runner.schedule("feed-resume", OVERLOAD_PAUSE, this::resume);
@@ -268,7 +286,8 @@ final class ProposalBatcher implements AutoCloseable {
   }
 
   // Collects the receiver's notifications and reschedules the session.
-  @GuardedBy("this") private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
+  @GuardedBy("this")
+  private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
     for (BatchSegment segment : queue.takeCommitted()) {
       Commit commit = segment.commit;
       if (commit != null) {

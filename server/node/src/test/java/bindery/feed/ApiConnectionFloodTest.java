@@ -15,7 +15,8 @@ final class ApiConnectionFloodTest {
   @Test
   void server_floodedWithIdleConnections_closesTheExcessAndKeepsServing() throws Exception {
     FakeLog log = new FakeLog();
-    FeedLimits fewStreams = new FeedLimits(256 << 10, 64, 512 << 10, 4);
+    FeedLimits fewStreams =
+        new FeedLimits(256 << 10, 64, 512 << 10, 4, FeedLimits.DEFAULT.retryTimeout());
     int limit = ApiServer.connectionsMax(fewStreams.streamsMax());
     List<Socket> idle = new ArrayList<>();
     try (FeedServerFixture api = FeedServerFixture.start(log, fewStreams);

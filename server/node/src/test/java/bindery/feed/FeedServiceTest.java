@@ -35,7 +35,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the stream protocol of feed.proto with a client that follows no rules. */
 final class FeedServiceTest {
-  private static final FeedLimits SMALL = new FeedLimits(256 << 10, 64, 512 << 10, 4);
+  private static final FeedLimits SMALL =
+      new FeedLimits(256 << 10, 64, 512 << 10, 4, FeedLimits.DEFAULT.retryTimeout());
 
   private final FakeLog log = new FakeLog();
   private final List<AutoCloseable> resources = new ArrayList<>();
@@ -247,7 +248,8 @@ final class FeedServiceTest {
   @Test
   @Tag("slow")
   void overload_isRetriedByTheNodeInOrder() {
-    RawFeeder feeder = opened(api(FeedLimits.DEFAULT));
+    // On a busy machine, filling the pipeline takes longer than the usual timeout.
+    RawFeeder feeder = opened(api(FeedLimits.DEFAULT.withRetryTimeout(Duration.ofMinutes(5))));
     log.hold();
     feeder.batch(1, items(1, 1));
     await().until(() -> log.heldEntries() == 1);

@@ -60,6 +60,7 @@ final class ProposalBatcherTest {
           return result;
         },
         new FeedMetrics(new PrometheusRegistry()),
+        FeedLimits.DEFAULT.retryTimeout(),
         latency -> linger.toNanos());
   }
 
