@@ -55,20 +55,15 @@ final class ProposalBatcher implements AutoCloseable {
   private final LongUnaryOperator lingerNanos;
   private final BackgroundRunner runner = new BackgroundRunner("feed-acks");
 
-  @GuardedBy("this")
-  private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
+  @GuardedBy("this") private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
 
-  @GuardedBy("this")
-  private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
+  @GuardedBy("this") private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
 
-  @GuardedBy("this")
-  private boolean proposing;
+  @GuardedBy("this") private boolean proposing;
 
-  @GuardedBy("this")
-  private boolean paused;
+  @GuardedBy("this") private boolean paused;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics, Duration retryTimeout) {
     // A wait for feeders that send nothing at most doubles the latency of an entry.
@@ -158,19 +153,16 @@ final class ProposalBatcher implements AutoCloseable {
     return entry;
   }
 
-  @GuardedBy("this")
-  private SegmentScheduler scheduler(ProposalPriority priority) {
+  @GuardedBy("this") private SegmentScheduler scheduler(ProposalPriority priority) {
     return priority == ProposalPriority.LIVE ? live : bulk;
   }
 
-  @GuardedBy("this")
-  private void offer(SessionQueue queue) {
+  @GuardedBy("this") private void offer(SessionQueue queue) {
     live.offer(queue);
     bulk.offer(queue);
   }
 
-  @GuardedBy("this")
-  private void removeWaiting(List<BatchSegment> segments) {
+  @GuardedBy("this") private void removeWaiting(List<BatchSegment> segments) {
     for (BatchSegment segment : segments) {
       scheduler(segment.priority()).removeWaiting(segment);
     }
@@ -200,8 +192,7 @@ final class ProposalBatcher implements AutoCloseable {
     drain();
   }
 
-  @GuardedBy("this")
-  private void linger(
+  @GuardedBy("this") private void linger(
       SegmentScheduler scheduler, List<SessionQueue> openSessions, long latencyNanos) {
     if (scheduler.onEntryCompleted(openSessions) && !closed) {
       long waitNanos = lingerNanos.applyAsLong(latencyNanos);
@@ -210,8 +201,7 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void onPartApplied(ProposedEntry.Part part, Result result) {
+  @GuardedBy("this") private void onPartApplied(ProposedEntry.Part part, Result result) {
     SessionQueue queue = part.queue();
     BatchSegment segment = part.segment();
     GroupResult group = result.getApply().getGroups(part.group());
@@ -231,8 +221,7 @@ final class ProposalBatcher implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void onPartFailed(
+  @GuardedBy("this") private void onPartFailed(
       ProposedEntry.Part part, @Nullable Result result, @Nullable Throwable error) {
     Status status;
     if (error != null) {
@@ -257,21 +246,18 @@ final class ProposalBatcher implements AutoCloseable {
     return System.nanoTime() - segment.firstProposedNanos < retryTimeout.toNanos();
   }
 
-  @GuardedBy("this")
-  private void requeue(SessionQueue queue, BatchSegment segment) {
+  @GuardedBy("this") private void requeue(SessionQueue queue, BatchSegment segment) {
     queue.requeue(segment);
     scheduler(segment.priority()).addWaiting(segment);
   }
 
-  @GuardedBy("this")
-  private void fail(SessionQueue queue, Status status) {
+  @GuardedBy("this") private void fail(SessionQueue queue, Status status) {
     queue.discard();
     queue.fail(status);
     removeWaiting(queue.takeWaiting());
   }
 
-  @GuardedBy("this")
-  private void pause() {
+  @GuardedBy("this") private void pause() {
     if (!paused && !closed) {
       paused = true;
       var unused = runner.schedule("feed-resume", OVERLOAD_PAUSE, this::resume);
@@ -286,8 +272,7 @@ final class ProposalBatcher implements AutoCloseable {
   }
 
   // Collects the receiver's notifications and reschedules the session.
-  @GuardedBy("this")
-  private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
+  @GuardedBy("this") private void collectNotifications(SessionQueue queue, List<Runnable> notifications) {
     for (BatchSegment segment : queue.takeCommitted()) {
       Commit commit = segment.commit;
       if (commit != null) {
