@@ -24,6 +24,7 @@ import bindery.v1.ReportFindingsRequest;
 import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
 import com.google.protobuf.ByteString;
+import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
@@ -159,8 +160,9 @@ public final class EveryField {
     send(channel, successor.clearTakesOver(), 0, List.of(leases.get(3)));
   }
 
-  private static void awaitHold(ManagedChannel channel, String source) throws InterruptedException {
-    for (int attempt = 0; attempt < 10 * TIMEOUT_SECONDS; attempt++) {
+  private static void awaitHold(ManagedChannel channel, String source) {
+    Deadline deadline = Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    while (!deadline.isExpired()) {
       StatusResponse status =
           AdminGrpc.newBlockingStub(channel)
               .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -171,7 +173,6 @@ public final class EveryField {
                   job.getSource().equals(source) && job.getKind() == JobStatus.Kind.SWEEP_HELD)) {
         return;
       }
-      Thread.sleep(100);
     }
     throw new IllegalStateException("the sweep of source " + source + " did not go on hold");
   }
