@@ -87,7 +87,7 @@ final class BadDayKeaHost {
   }
 
   void reclaimLeases() throws IOException {
-    kea.execute("leases-reclaim", "{ \"remove\": false }");
+    kea.reclaimExpiredLeases();
   }
 
   /** Makes the running Kea delegate prefixes of this length. It keeps its leases. */

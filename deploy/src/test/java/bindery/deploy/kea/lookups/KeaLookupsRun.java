@@ -109,7 +109,7 @@ final class KeaLookupsRun {
       finishRound(actions);
       // Kea's own timer could reclaim a lease that it is granting again, and so forget the grant.
       if (round % 2 == 1) {
-        kea.execute("leases-reclaim", "{ \"remove\": false }");
+        kea.reclaimExpiredLeases();
       }
     }
     Map<String, Action> deletions = new HashMap<>();

@@ -246,6 +246,11 @@ public final class KeaServer implements AutoCloseable {
     requireSuccess(command(name, arguments));
   }
 
+  /** Reclaims the expired leases now. Kea keeps their rows, as it does when its timer runs. */
+  public void reclaimExpiredLeases() throws IOException {
+    execute("leases-reclaim", "{ \"remove\": false }");
+  }
+
   private static void requireSuccess(JsonNode response) {
     if (response.path("result").asInt(-1) != 0) {
       throw new IllegalStateException("Kea refused a command: " + response);
