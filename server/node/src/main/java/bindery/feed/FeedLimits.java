@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param streamBatchesMax unacknowledged batches per stream
  * @param bytesMax unacknowledged bytes of all streams
  * @param streamsMax open streams at this node
- * @param retryTimeout how long after its first proposal a refused segment is proposed again
+ * @param retryTimeout how long a refused segment may be retried, counted from its first proposal
  */
 public record FeedLimits(
     long streamBytesMax,

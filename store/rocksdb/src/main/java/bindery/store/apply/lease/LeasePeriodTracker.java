@@ -215,8 +215,8 @@ final class LeasePeriodTracker {
 
   /**
    * Ends the period of a lease that this exchange replaces. A server gives a live lease to another
-   * client after a release, which may have been lost in a gap. That gap ends when the resync
-   * begins, but the lease is stored until the resync's sweep reaches it.
+   * client after a release, which may have been lost in a gap. That gap can end as early as the
+   * start of the resync, but the lease is stored until the resync's sweep reaches it.
    */
   private void endReplaced(BindingRecord holder, LeaseRecord existing, Reason reason) {
     long earliest = effectiveTime;
