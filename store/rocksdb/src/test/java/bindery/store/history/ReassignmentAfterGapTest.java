@@ -6,6 +6,7 @@ import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.OpenSession;
+import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,19 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
     assertThat(unknown(201, 230)).containsExactly("END_UNKNOWN 201..230");
     assertThat(unknown(231, 290)).isEmpty();
     assertThat(periods(231, 290)).singleElement().asString().startsWith("Y 230..");
+  }
+
+  @Test
+  void formerHolder_replacedByAnotherLength_isUnknownToo() {
+    ApplyFixture.Feed kea = grant(LEVEL_SUPPORTED);
+    send(kea, 200, BEGIN_SYNC);
+    send(kea, 230, at(230, Y).put(StoreSamples.prefix("3fff:0:100::/52")).fromKea().item());
+    send(kea, 240, END_SYNC);
+    var unused = cluster.stepAll();
+    confirm(kea, 200, 300);
+
+    assertThat(unknown(1, 89)).isEmpty();
+    assertThat(unknown(201, 230)).containsExactly("END_UNKNOWN 201..230");
   }
 
   @Test
