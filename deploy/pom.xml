@@ -207,7 +207,7 @@
           <execution><goals><goal>integration-test</goal><goal>verify</goal></goals></execution>
         </executions>
         <configuration>
-          <argLine>@{argLine} ${jdk.options} ${short-lived.options}</argLine>
+          <argLine>@{argLine} ${jdk.options} ${short-lived.options} -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</argLine>
           <forkCount>${it.forkCount}</forkCount>
           <!-- The short tests of the package "distribution" run last, so that all forks finish at about the same time. -->
           <runOrder>reversealphabetical</runOrder>

@@ -38,8 +38,15 @@ final class NodeKillIT {
     program = PackagedProgram.unpack(directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
     PackagedProgram.CommandResult put =
-        program.run(
-            "link", "put", "large", "2001:db8:b::/64", "--server", cluster.node(1).apiAddress());
+        program
+            .inProcess()
+            .run(
+                "link",
+                "put",
+                "large",
+                "2001:db8:b::/64",
+                "--server",
+                cluster.node(1).apiAddress());
     assertThat(put.exitCode()).as(put.err()).isZero();
   }
 

@@ -84,9 +84,13 @@ final class DhcpServerFilesIT {
     node.close();
   }
 
-  /** Runs a command against the node. The arguments are separated by single spaces. */
+  /**
+   * Runs a command against the node. The arguments are separated by single spaces. Only the feeders
+   * need the package; the other commands prepare links and read the results.
+   */
   private static CommandResult run(String arguments) {
-    return program.run(
+    PackagedProgram runner = arguments.startsWith("feed") ? program : program.inProcess();
+    return runner.run(
         (arguments + " --server " + (arguments.startsWith("query") ? leasequery : api)).split(" "));
   }
 

@@ -62,14 +62,16 @@ final class PythonFeederIT {
       config.subnets(new KeaSubnet(link, subnet(link) + "::/64"));
     }
     Path links = Files.writeString(directory.resolve("links.json"), config.toString());
-    program.runSuccessfully(
-        "link",
-        "import-kea",
-        links.toString(),
-        "--source",
-        "any",
-        "--server",
-        cluster.node(1).apiAddress());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "link",
+            "import-kea",
+            links.toString(),
+            "--source",
+            "any",
+            "--server",
+            cluster.node(1).apiAddress());
   }
 
   private static String subnet(int link) {
@@ -283,6 +285,7 @@ final class PythonFeederIT {
         Pattern.compile("python-" + link + " +example@(\\d+) ")
             .matcher(
                 program
+                    .inProcess()
                     .runSuccessfully("source", "list", "--server", cluster.node(1).apiAddress())
                     .out());
     assertThat(matcher.find()).isTrue();

@@ -227,7 +227,9 @@ final class RealWorldInputsIT {
   /** Queries the keys, given one per line, and returns all leases found. */
   private static Set<String> query(String kind, String keys) throws IOException {
     CommandResult result =
-        program.runWithInput(keys, "query", kind, "-", "-o", "json", "--server", leasequery);
+        program
+            .inProcess()
+            .runWithInput(keys, "query", kind, "-", "-o", "json", "--server", leasequery);
     Set<String> leases = new TreeSet<>();
     for (JsonNode binding : parseJsonLines(result.out())) {
       for (JsonNode lease : binding.get("leases")) {

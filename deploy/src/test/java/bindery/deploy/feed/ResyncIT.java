@@ -73,7 +73,8 @@ final class ResyncIT {
     System.arraycopy(arguments, 0, all, 0, arguments.length);
     all[arguments.length] = "--server";
     all[arguments.length + 1] = cluster.node(node).apiAddress();
-    PackagedProgram.CommandResult result = program.runWithInput(input, all);
+    PackagedProgram runner = arguments[0].equals("feed") ? program : program.inProcess();
+    PackagedProgram.CommandResult result = runner.runWithInput(input, all);
     assertThat(result.exitCode()).as(String.join(" ", arguments) + ": " + result.err()).isZero();
     return result;
   }
@@ -158,7 +159,7 @@ final class ResyncIT {
 
     awaitClientCountOnAllNodes(subnet + "::1", 5_990);
     String servers = leaderFirst.stream().map(Node::apiAddress).collect(Collectors.joining(","));
-    program.runSuccessfully("hash", "--server", servers);
+    program.inProcess().runSuccessfully("hash", "--server", servers);
   }
 
   @Test

@@ -44,6 +44,7 @@ final class UnreliableNetworkFeedIT {
       String prefix = "2001:db8:" + link + "::/64";
       assertThat(
               program
+                  .inProcess()
                   .run("link", "put", link, prefix, "--server", cluster.node(1).apiAddress())
                   .exitCode())
           .isZero();

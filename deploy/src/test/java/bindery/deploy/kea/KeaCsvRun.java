@@ -1,10 +1,12 @@
 package bindery.deploy.kea;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.judge.KeaLeaseJudge;
 import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
+import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
@@ -57,7 +59,9 @@ final class KeaCsvRun {
       judge.assertQueryCommandMatchesKea();
       feeder.requireAlive();
       int exitCode = feeder.stop();
-      testbed.bindery("feed", "kea-csv", kea.leaseFile().toString(), "--source", "kea1");
+      CommandResult imported =
+          testbed.cluster().run("feed", "kea-csv", kea.leaseFile().toString(), "--source", "kea1");
+      assertThat(imported.exitCode()).as(imported.err()).isZero();
       judge.awaitNodesMatchKea();
       System.out.println(
           "seed=%d leases=%d cleanings=%d follower_ended_with=%d %s"

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import bindery.deploy.testbed.process.RestartableProcess;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -20,7 +21,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -78,9 +78,13 @@ final class HelpDeskIT {
   @BeforeAll
   static void start() throws Exception {
     program = PackagedProgram.unpack(directory);
-    cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
+    cluster =
+        Cluster.onLoopback(program, directory.resolve("cluster"), 1, Ports.freeBase()).start();
     assertThat(
-            run("link", "put", "access", "2001:db8:a::/64", "--pool=3fff:0:0:200::/56").exitCode())
+            cluster
+                .runInProcess(
+                    "link", "put", "access", "2001:db8:a::/64", "--pool=3fff:0:0:200::/56")
+                .exitCode())
         .isZero();
     Path file = Files.writeString(directory.resolve("leases.csv"), HEADER);
     feeder =
@@ -119,13 +123,11 @@ final class HelpDeskIT {
   }
 
   private static CommandResult run(String... arguments) {
-    return program.run(
-        Stream.concat(Stream.of(arguments), Stream.of("--server=" + cluster.node(1).apiAddress()))
-            .toArray(String[]::new));
+    return cluster.run(arguments);
   }
 
   private static void awaitExitCode(int code, String... arguments) {
-    await().atMost(Cluster.TIMEOUT).until(() -> run(arguments).exitCode() == code);
+    await().atMost(Cluster.TIMEOUT).until(() -> cluster.runInProcess(arguments).exitCode() == code);
   }
 
   private static void search(String value) throws Exception {

@@ -75,11 +75,15 @@ final class LeaseHistoryIT {
     await()
         .atMost(Cluster.TIMEOUT)
         .failFast(feeder::requireAlive)
-        .until(() -> history("2001:db8::ffff", now()).exitCode() == 4);
+        .until(() -> history(program.inProcess(), "2001:db8::ffff", now()).exitCode() == 4);
   }
 
   private static CommandResult history(String address, long second) {
-    return program.run("lease", "history", address, "--at=@" + second, "--server=" + api);
+    return history(program, address, second);
+  }
+
+  private static CommandResult history(PackagedProgram runner, String address, long second) {
+    return runner.run("lease", "history", address, "--at=@" + second, "--server=" + api);
   }
 
   private static String row(String address, String client, long cltt, int valid, int state) {
@@ -125,7 +129,10 @@ final class LeaseHistoryIT {
     append(row(reassigned, ALICE, now(), 7_200, 0));
     await()
         .atMost(Cluster.TIMEOUT)
-        .until(() -> program.run("lease", "find", reassigned, "--server=" + api).exitCode() == 0);
+        .until(
+            () ->
+                program.inProcess().run("lease", "find", reassigned, "--server=" + api).exitCode()
+                    == 0);
     if (restarts) {
       var unused = feeder.stop();
     } else {

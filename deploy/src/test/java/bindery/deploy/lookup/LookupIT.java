@@ -51,9 +51,11 @@ final class LookupIT {
     cluster = new MutualTlsCluster(program, Files.createDirectories(directory.resolve("cluster")));
     cluster.startAll();
     String pki = cluster.caDirectory().toString();
-    program.runSuccessfully("cert", "client", "desk", "--role", "viewer", "--dir", pki);
-    program.runSuccessfully(
-        "cert", "client", "kea-1", "--role", "feeder", "--source", "kea1", "--dir", pki);
+    program.inProcess().runSuccessfully("cert", "client", "desk", "--role", "viewer", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully(
+            "cert", "client", "kea-1", "--role", "feeder", "--source", "kea1", "--dir", pki);
     cluster.awaitAllReady();
     grantTime = Instant.now().getEpochSecond();
     String line =

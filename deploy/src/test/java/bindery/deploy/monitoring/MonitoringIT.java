@@ -50,8 +50,10 @@ final class MonitoringIT {
   static void startAndFeed() throws Exception {
     program = PackagedProgram.unpack(directory);
     cluster = Cluster.startLikeDev(program, directory.resolve("cluster"));
-    program.runSuccessfully(
-        "link", "put", "access", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "link", "put", "access", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(1, 50));
     cluster.awaitBindings(2, "2001:db8:a::1", 50);
     tab = BrowserTab.open(directory.resolve("browser"), url(2, "/"));

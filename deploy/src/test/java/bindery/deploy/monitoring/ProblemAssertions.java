@@ -23,7 +23,7 @@ record ProblemAssertions(
         await()
             .atMost(Cluster.TIMEOUT)
             .until(
-                () -> program.run("health", "--server", node.apiAddress()).err(),
+                () -> program.inProcess().run("health", "--server", node.apiAddress()).err(),
                 text -> text.contains("node " + node.name() + ": "));
     for (String name : names) {
       assertThat(health).contains("[" + name + ", can cost routes]");

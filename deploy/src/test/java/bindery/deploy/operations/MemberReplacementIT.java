@@ -36,8 +36,10 @@ final class MemberReplacementIT {
   @Test
   void snapshot_savedWithoutQuorum_bootstrapsNewCluster() throws Exception {
     Path file = directory.resolve("saved.snapshot");
-    program.runSuccessfully(
-        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(0, LINES));
     program.runSuccessfully(
         "snapshot",
@@ -86,8 +88,10 @@ final class MemberReplacementIT {
 
   @Test
   void replace_memberThatLostItsDisk_restoresFullMembership() throws Exception {
-    program.runSuccessfully(
-        "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(0, LINES));
     cluster.node(3).kill();
 

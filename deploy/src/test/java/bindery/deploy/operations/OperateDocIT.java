@@ -92,8 +92,10 @@ final class OperateDocIT {
     try (Cluster cluster = Cluster.likeDev(program, directory.resolve("cluster"))) {
       cluster.setEnvironment(Map.of("BINDERY_LOG_FORMAT", "json")).start().awaitServing(1, 2, 3);
       cluster.addJoiningNode();
-      program.runSuccessfully(
-          "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+      program
+          .inProcess()
+          .runSuccessfully(
+              "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
       cluster.feed(1, JsonPutLines.of(0, LINES));
       String caDirectory = directory.resolve("bindery-ca").toString();
       program.runSuccessfully("cert", "ca", "--cluster", "edge-north", "--dir", caDirectory);

@@ -36,8 +36,9 @@ final class RecoverIT {
     PackagedProgram program = PackagedProgram.unpack(directory);
     try (Cluster cluster = Cluster.startLikeDev(program, directory.resolve("cluster"))) {
       PackagedProgram.CommandResult put =
-          program.run(
-              "link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
+          program
+              .inProcess()
+              .run("link", "put", "a", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
       assertThat(put.exitCode()).as(put.err()).isZero();
       cluster.feed(1, JsonPutLines.of(0, LINES));
       cluster.awaitBindings(1, "2001:db8:a::1", LINES);

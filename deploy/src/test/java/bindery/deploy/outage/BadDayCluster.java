@@ -144,7 +144,11 @@ final class BadDayCluster {
   /** Returns the feeders of the only source. */
   List<String> feederNames() throws IOException {
     String server = runningNodes().get(0).apiAddress();
-    String json = program.runSuccessfully("source", "list", "-o", "json", "--server", server).out();
+    String json =
+        program
+            .inProcess()
+            .runSuccessfully("source", "list", "-o", "json", "--server", server)
+            .out();
     return new ObjectMapper().readTree(json).required("feeders").findValuesAsText("name");
   }
 

@@ -25,14 +25,16 @@ record SampleCluster(PackagedProgram program, Cluster nodes, KeaOracle oracle, S
     Cluster nodes = Cluster.startLikeDev(program, directory.resolve("cluster"));
     try {
       PackagedProgram.CommandResult imported =
-          program.runSuccessfully(
-              "link",
-              "import-kea",
-              config.toString(),
-              "--source",
-              "kea",
-              "--server",
-              nodes.node(1).apiAddress());
+          program
+              .inProcess()
+              .runSuccessfully(
+                  "link",
+                  "import-kea",
+                  config.toString(),
+                  "--source",
+                  "kea",
+                  "--server",
+                  nodes.node(1).apiAddress());
       PackagedProgram.CommandResult fed =
           program.runSuccessfully(
               "feed",

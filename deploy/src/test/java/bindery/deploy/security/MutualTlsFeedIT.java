@@ -37,8 +37,12 @@ final class MutualTlsFeedIT {
     cluster = new MutualTlsCluster(program, Files.createDirectories(directory.resolve("cluster")));
     cluster.startAll();
     String pki = cluster.caDirectory().toString();
-    program.runSuccessfully("cert", "client", "alice", "--role", "operator", "--dir", pki);
-    program.runSuccessfully("cert", "client", "edge-7", "--role", "viewer", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "alice", "--role", "operator", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "edge-7", "--role", "viewer", "--dir", pki);
     cluster.awaitAllReady();
   }
 
@@ -78,20 +82,23 @@ final class MutualTlsFeedIT {
   void tailingFeeders_certificateRejected_retryUntilItIsReplaced() throws Exception {
     PythonFeeder.generateMessages(program, directory);
     Path pki = cluster.caDirectory();
-    program.runSuccessfully(
-        "cert", "node", "n9", "--address", "127.0.0.1", "--dir", pki.toString());
-    program.runSuccessfully(
-        "cert",
-        "client",
-        "renewed",
-        "--role",
-        "feeder",
-        "--source",
-        "csv",
-        "--source",
-        "py",
-        "--dir",
-        pki.toString());
+    program
+        .inProcess()
+        .runSuccessfully("cert", "node", "n9", "--address", "127.0.0.1", "--dir", pki.toString());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "cert",
+            "client",
+            "renewed",
+            "--role",
+            "feeder",
+            "--source",
+            "csv",
+            "--source",
+            "py",
+            "--dir",
+            pki.toString());
     String leases = program.home().resolve("sample/kea-leases6.csv").toString();
     List<String> csv =
         new ArrayList<>(
@@ -143,7 +150,8 @@ final class MutualTlsFeedIT {
           .until(
               () ->
                   cluster
-                      .run("", "alice", "source", "list", "--server", cluster.node(1).apiAddress())
+                      .runInProcess(
+                          "alice", "source", "list", "--server", cluster.node(1).apiAddress())
                       .out()
                       .contains("kea-csv"));
       assertThat(tailer.isAlive()).isTrue();
@@ -211,16 +219,18 @@ final class MutualTlsFeedIT {
   @Test
   void pythonExample_overTls_feedsItsSource() throws Exception {
     PythonFeeder.generateMessages(program, directory);
-    program.runSuccessfully(
-        "cert",
-        "client",
-        "dhcp9",
-        "--role",
-        "feeder",
-        "--source",
-        "dhcp9",
-        "--dir",
-        cluster.caDirectory().toString());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "cert",
+            "client",
+            "dhcp9",
+            "--role",
+            "feeder",
+            "--source",
+            "dhcp9",
+            "--dir",
+            cluster.caDirectory().toString());
     List<String> nodes = List.of(cluster.node(1).apiAddress(), cluster.node(2).apiAddress());
     Path leaseList = Files.writeString(directory.resolve("held"), "");
     List<String> arguments = new ArrayList<>(cluster.tlsOptions("dhcp9"));

@@ -61,10 +61,16 @@ final class MutualTlsIT {
     cluster = new MutualTlsCluster(program, Files.createDirectories(directory.resolve("cluster")));
     cluster.startAll();
     String pki = cluster.caDirectory().toString();
-    program.runSuccessfully("cert", "client", "alice", "--role", "operator", "--dir", pki);
-    program.runSuccessfully(
-        "cert", "client", "kea-1", "--role", "feeder", "--source", "kea1", "--dir", pki);
-    program.runSuccessfully("cert", "client", "edge-7", "--role", "viewer", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "alice", "--role", "operator", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully(
+            "cert", "client", "kea-1", "--role", "feeder", "--source", "kea1", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "edge-7", "--role", "viewer", "--dir", pki);
     cluster.awaitAllReady();
   }
 
@@ -95,7 +101,8 @@ final class MutualTlsIT {
         .untilAsserted(
             () -> {
               PackagedProgram.CommandResult status =
-                  cluster.run("", "edge-7", "status", "--server", cluster.node(1).apiAddress());
+                  cluster.runInProcess(
+                      "edge-7", "status", "--server", cluster.node(1).apiAddress());
               assertThat(status.exitCode()).as(status.err()).isZero();
             });
     PackagedProgram.CommandResult refused =
@@ -145,14 +152,16 @@ final class MutualTlsIT {
     List<String> put = new ArrayList<>(List.of("link", "put"));
     put.addAll(List.of(link));
     put.addAll(List.of("--server", cluster.node(1).apiAddress()));
-    return cluster.run("", client, put.toArray(new String[0]));
+    return cluster.runInProcess(client, put.toArray(new String[0]));
   }
 
   @Test
   @Order(2)
   void backupCertificate_savesVerifiedSnapshots_andChangesNothing() {
     String pki = cluster.caDirectory().toString();
-    program.runSuccessfully("cert", "client", "nightly", "--role", "backup", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "nightly", "--role", "backup", "--dir", pki);
     String backups = directory.resolve("backups").toString();
     String node = cluster.node(2).apiAddress();
 
@@ -250,9 +259,13 @@ final class MutualTlsIT {
     MessageAssertions.assertNoJavaInternals(plaintext.err());
 
     Path foreignCa = directory.resolve("strange");
-    program.runSuccessfully("cert", "ca", "--cluster", "edge", "--dir", foreignCa.toString());
-    program.runSuccessfully(
-        "cert", "client", "alice", "--role", "operator", "--dir", foreignCa.toString());
+    program
+        .inProcess()
+        .runSuccessfully("cert", "ca", "--cluster", "edge", "--dir", foreignCa.toString());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "cert", "client", "alice", "--role", "operator", "--dir", foreignCa.toString());
     PackagedProgram.CommandResult foreignClient =
         program.run(
             "status",
@@ -371,8 +384,7 @@ final class MutualTlsIT {
     isDone.set(true);
     assertThat(querying.get()).isEmpty();
     PackagedProgram.CommandResult status =
-        cluster.run(
-            "",
+        cluster.runInProcess(
             "alice",
             "status",
             "--server",
@@ -388,11 +400,13 @@ final class MutualTlsIT {
   @Order(5)
   void revokedClient_isRejectedWithoutRestart_andOthersAreNot() throws Exception {
     String pki = cluster.caDirectory().toString();
-    program.runSuccessfully("cert", "client", "bob", "--role", "operator", "--dir", pki);
+    program
+        .inProcess()
+        .runSuccessfully("cert", "client", "bob", "--role", "operator", "--dir", pki);
     for (int node = 1; node <= 3; node++) {
       assertThat(
               cluster
-                  .run("", "bob", "status", "--server", cluster.node(node).apiAddress())
+                  .runInProcess("bob", "status", "--server", cluster.node(node).apiAddress())
                   .exitCode())
           .isZero();
     }
@@ -409,14 +423,15 @@ final class MutualTlsIT {
           .untilAsserted(
               () -> {
                 PackagedProgram.CommandResult refused =
-                    cluster.run("", "bob", "status", "--server", api);
+                    cluster.runInProcess("bob", "status", "--server", api);
                 assertThat(refused.exitCode()).isEqualTo(7);
                 assertThat(refused.err()).contains("the node rejected the client certificate");
               });
       cluster
           .node(node)
           .awaitLog(log -> assertThat(log).contains("CN=bob", "is revoked by its CA"));
-      PackagedProgram.CommandResult other = cluster.run("", "edge-7", "status", "--server", api);
+      PackagedProgram.CommandResult other =
+          cluster.runInProcess("edge-7", "status", "--server", api);
       assertThat(other.exitCode()).as(other.err()).isZero();
     }
   }
@@ -427,8 +442,10 @@ final class MutualTlsIT {
   @Order(6)
   void nodeOfAnotherCluster_isRejectedByName_andClusterStaysAvailable() throws Exception {
     Path core = directory.resolve("core");
-    program.runSuccessfully("cert", "ca", "--cluster", "core", "--dir", core.toString());
-    program.runSuccessfully("cert", "node", "n3", "--dir", core.toString());
+    program
+        .inProcess()
+        .runSuccessfully("cert", "ca", "--cluster", "core", "--dir", core.toString());
+    program.inProcess().runSuccessfully("cert", "node", "n3", "--dir", core.toString());
     Path caBundle = directory.resolve("both.crt");
     Files.writeString(
         caBundle,

@@ -18,10 +18,18 @@ public final class PackagedProgram {
 
   private final Path home;
   private final Path directory;
+  private final Mode mode;
 
-  private PackagedProgram(Path home, Path directory) {
+  private enum Mode {
+    THIS_BUILD,
+    THIS_BUILD_IN_PROCESS,
+    OTHER_VERSION
+  }
+
+  private PackagedProgram(Path home, Path directory, Mode mode) {
     this.home = home;
     this.directory = directory;
+    this.mode = mode;
   }
 
   /**
@@ -31,7 +39,7 @@ public final class PackagedProgram {
   public static PackagedProgram unpack(Path directory) throws IOException, InterruptedException {
     Path home = directory.toAbsolutePath().resolve("bindery");
     PackageInstaller.copyBuilt(home);
-    return new PackagedProgram(home, directory);
+    return new PackagedProgram(home, directory, Mode.THIS_BUILD);
   }
 
   /** Extracts another tarball under the given name, without creating its class archive. */
@@ -39,12 +47,27 @@ public final class PackagedProgram {
       throws IOException, InterruptedException {
     Path home = directory.toAbsolutePath().resolve(name);
     PackageInstaller.extract(tar, home);
-    return new PackagedProgram(home, directory);
+    return new PackagedProgram(home, directory, Mode.OTHER_VERSION);
   }
 
   /** Uses an existing installation, given the path of its {@code bin/bindery}. */
   public static PackagedProgram ofLauncher(Path launcher, Path directory) throws IOException {
-    return new PackagedProgram(launcher.toRealPath().resolve("../..").normalize(), directory);
+    return new PackagedProgram(
+        launcher.toRealPath().resolve("../..").normalize(), directory, Mode.OTHER_VERSION);
+  }
+
+  /**
+   * Returns a program that runs short commands in the test's JVM, because a new JVM costs about a
+   * second of CPU time. Use it to set a test up and to poll. Run the command that a test is about
+   * from the package.
+   *
+   * <p>{@link #start} and {@link #commandLine} still use the package. So does every command of
+   * another version, whose classes this JVM lacks.
+   */
+  public PackagedProgram inProcess() {
+    return mode == Mode.THIS_BUILD
+        ? new PackagedProgram(home, directory, Mode.THIS_BUILD_IN_PROCESS)
+        : this;
   }
 
   /** Returns the installation directory. */
@@ -77,6 +100,12 @@ public final class PackagedProgram {
 
   /** Runs {@code bindery ARGUMENTS} with the given standard input and waits for it to exit. */
   public CommandResult runWithInput(String input, String... arguments) {
+    return mode == Mode.THIS_BUILD_IN_PROCESS
+        ? InProcessCommands.run(input, COMMAND_TIMEOUT_SECONDS, arguments)
+        : runLauncher(input, arguments);
+  }
+
+  private CommandResult runLauncher(String input, String... arguments) {
     try {
       Path in = Files.createTempFile(directory, "in", "");
       Path out = Files.createTempFile(directory, "out", "");

@@ -213,13 +213,15 @@ public final class Testbed {
 
   /**
    * Runs {@code bindery ARGUMENTS} against all nodes of the first cluster, and fails unless it
-   * exits with 0.
+   * exits with 0. The command runs {@linkplain PackagedProgram#inProcess in this JVM}.
    */
   @CanIgnoreReturnValue
   public PackagedProgram.CommandResult bindery(String... arguments) {
-    return program.runSuccessfully(
-        Stream.concat(Stream.of(arguments), cluster().serverOptions().stream())
-            .toArray(String[]::new));
+    return program
+        .inProcess()
+        .runSuccessfully(
+            Stream.concat(Stream.of(arguments), cluster().serverOptions().stream())
+                .toArray(String[]::new));
   }
 
   /** Runs any command that must succeed, and returns its standard output and error. */

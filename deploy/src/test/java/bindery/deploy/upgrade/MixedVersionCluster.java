@@ -66,8 +66,10 @@ final class MixedVersionCluster implements AutoCloseable {
             .set("raft.kept-entries", 200)
             .start();
     nodes.awaitServing(1, 2, 3);
-    program.runSuccessfully(
-        "link", "put", "a", "2001:db8:a::/64", "--server", nodes.node(1).apiAddress());
+    program
+        .inProcess()
+        .runSuccessfully(
+            "link", "put", "a", "2001:db8:a::/64", "--server", nodes.node(1).apiAddress());
     nodes.feed(1, JsonPutLines.of(1, INITIAL_CLIENTS));
     return new MixedVersionCluster(program, nodes);
   }

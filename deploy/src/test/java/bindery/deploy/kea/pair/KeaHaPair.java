@@ -157,7 +157,7 @@ final class KeaHaPair {
   }
 
   private String listSources() {
-    return testbed.cluster().run("source", "list", "-o", "json").out();
+    return testbed.cluster().runInProcess("source", "list", "-o", "json").out();
   }
 
   private boolean isGapOpen() {

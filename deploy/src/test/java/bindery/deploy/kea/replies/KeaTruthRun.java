@@ -67,7 +67,7 @@ final class KeaTruthRun {
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
         .failFast(feeder::requireAlive)
-        .until(() -> testbed.program().run(query).exitCode() == 4);
+        .until(() -> testbed.program().inProcess().run(query).exitCode() == 4);
     return feeder;
   }
 
@@ -143,6 +143,7 @@ final class KeaTruthRun {
             () ->
                 testbed
                         .program()
+                        .inProcess()
                         .run(
                             "lease",
                             "history",

@@ -189,13 +189,21 @@ public final class Cluster implements AutoCloseable {
 
   /** Runs {@code bindery ARGUMENTS} against all nodes, and returns the result even if it fails. */
   public PackagedProgram.CommandResult run(String... arguments) {
-    return program.run(
-        Stream.concat(Stream.of(arguments), serverOptions().stream()).toArray(String[]::new));
+    return program.run(withServerOptions(arguments));
+  }
+
+  /** Like {@link #run}, for setup and polling; see {@link PackagedProgram#inProcess}. */
+  public PackagedProgram.CommandResult runInProcess(String... arguments) {
+    return program.inProcess().run(withServerOptions(arguments));
+  }
+
+  private String[] withServerOptions(String... arguments) {
+    return Stream.concat(Stream.of(arguments), serverOptions().stream()).toArray(String[]::new);
   }
 
   /** Asserts that all nodes have the same content hash at one revision. */
   public void assertHashesMatch() {
-    PackagedProgram.CommandResult hash = run("hash");
+    PackagedProgram.CommandResult hash = runInProcess("hash");
     assertThat(hash.exitCode()).as(hash.out() + hash.err()).isZero();
   }
 
@@ -221,12 +229,13 @@ public final class Cluster implements AutoCloseable {
 
   /** Feeds JSON lines to a node, and fails unless all are accepted. */
   public void feed(int node, String lines) {
-    Feeders.feedJson(program, lines, List.of(node(node)));
+    Feeders.feedJson(program.inProcess(), lines, List.of(node(node)));
   }
 
   /** Like {@link #feed}, with the next node as the second server. */
   public void feedWithFailover(int node, String lines) {
-    Feeders.feedJson(program, lines, List.of(node(node), node(node % nodes.size() + 1)));
+    Feeders.feedJson(
+        program.inProcess(), lines, List.of(node(node), node(node % nodes.size() + 1)));
   }
 
   /** Waits until these nodes are ready and {@code bindery status} succeeds for them. */
@@ -238,7 +247,8 @@ public final class Cluster implements AutoCloseable {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              PackagedProgram.CommandResult status = program.run("status", "--server", servers);
+              PackagedProgram.CommandResult status =
+                  program.inProcess().run("status", "--server", servers);
               assertThat(status.exitCode()).as(() -> status.err() + logTails()).isZero();
             });
   }
@@ -252,7 +262,7 @@ public final class Cluster implements AutoCloseable {
         .atMost(Duration.ofMinutes(1))
         .untilAsserted(
             () -> {
-              PackagedProgram.CommandResult answer = program.run(query);
+              PackagedProgram.CommandResult answer = program.inProcess().run(query);
               assertThat(answer.lines()).as(() -> answer.err() + logTails()).hasSize(count);
             });
   }

@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * Runs three packaged nodes on loopback with mutual TLS, using certificates from {@code bindery
@@ -30,15 +29,14 @@ public final class MutualTlsCluster implements AutoCloseable {
         Cluster.onLoopback(program, directory, 3, Ports.freeBase())
             .set("cluster", NAME)
             .set("leasequery.requestors", List.of(Cluster.LOOPBACK));
-    program.runSuccessfully("cert", "ca", "--cluster", NAME, "--dir", caDirectory.toString());
+    program
+        .inProcess()
+        .runSuccessfully("cert", "ca", "--cluster", NAME, "--dir", caDirectory.toString());
     // No --address is needed: a node certificate always includes 127.0.0.1.
-    IntStream.rangeClosed(1, 3)
-        .parallel()
-        .forEach(
-            node ->
-                program.runSuccessfully(
-                    "cert", "node", "n" + node, "--dir", caDirectory.toString()));
     for (int node = 1; node <= 3; node++) {
+      program
+          .inProcess()
+          .runSuccessfully("cert", "node", "n" + node, "--dir", caDirectory.toString());
       installCertificates(node);
       useCertificates(node, tlsDirectory(node));
       node(node).set("leasequery.tls-listen", Cluster.LOOPBACK + ":" + leasequeryTlsPort(node));
@@ -110,9 +108,18 @@ public final class MutualTlsCluster implements AutoCloseable {
 
   /** Runs a command with the named client's certificate. */
   public PackagedProgram.CommandResult run(String input, String client, String... arguments) {
+    return program.runWithInput(input, withTlsOptions(client, arguments));
+  }
+
+  /** Like {@link #run}, for setup and polling; see {@link PackagedProgram#inProcess}. */
+  public PackagedProgram.CommandResult runInProcess(String client, String... arguments) {
+    return program.inProcess().run(withTlsOptions(client, arguments));
+  }
+
+  private String[] withTlsOptions(String client, String... arguments) {
     List<String> all = new ArrayList<>(List.of(arguments));
     all.addAll(tlsOptions(client));
-    return program.runWithInput(input, all.toArray(new String[0]));
+    return all.toArray(String[]::new);
   }
 
   /** Feeds JSON lines to a node with the certificate {@code kea-1}. */

@@ -63,6 +63,8 @@ public final class NamespaceRunner {
             "-XX:-UsePerfData", // each JVM is process 1, so all would use the same file
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote", // the tests have no class archive
             "-cp",
             System.getProperty("java.class.path"),
             "-Dbindery.package=" + PackageInstaller.builtTar()));
