@@ -8,7 +8,7 @@ import net.jqwik.api.lifecycle.PropertyLifecycleContext;
 
 /**
  * Scales the number of generated test cases by the system property {@code cases.percent}. The
- * default is 100, and {@code deploy/test} lowers it.
+ * default is 100, and {@code deploy/test} and {@code deploy/verify} lower it.
  *
  * <p>As a hook, this class scales the tries of every jqwik property. A test with its own generator
  * calls {@link #count}.
