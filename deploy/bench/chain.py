@@ -28,7 +28,7 @@ FLOOD_CLIENTS, FLOOD_IN_FLIGHT = 40_000, 64
 WAITING_CLIENTS = 10_000
 # More than the feeder can queue.
 OVERFLOW_CLIENTS = 70_000
-LONG_STORM_SECONDS, WAIT_SECONDS_MAX = 180, 300
+LONG_STORM_SECONDS, WAIT_SECONDS_MAX = 180, 900
 # The clients of a flood are all behind relay 0, and have higher numbers than those of a storm.
 FLOOD_FIRST = 1_000_000
 WARM_UP_FIRST = 2_000_000
