@@ -18,6 +18,7 @@ import bindery.store.row.BindingState;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -394,6 +395,26 @@ final class ArchitectureTest {
           .dependOnClassesThat()
           .belongToAnyOf(
               java.time.Clock.class, java.util.Random.class, java.security.SecureRandom.class);
+
+  /**
+   * The simulator replaces the scheduler, and cannot control what bypasses it. The exceptions wait
+   * for real sockets, or only limit log lines.
+   */
+  @ArchTest
+  static final ArchRule SIMULATED_CODE_USES_THE_SCHEDULER =
+      noClasses()
+          .that()
+          .resideInAnyPackage(packages(List.of("feeder", "kea", "dhcpd", "feed")))
+          .and()
+          .haveNameNotMatching(".*\\.(KeaControlSocket|KeaHaClient|RelayVariables)(\\$.*)?")
+          .should()
+          .accessTargetWhere(
+              JavaAccess.Predicates.target(
+                  HasName.AndFullName.Predicates.fullNameMatching(
+                      ".*\\.(System\\.(nanoTime|currentTimeMillis)|Instant\\.now|InstantSource\\.system"
+                          + "|Thread\\.(sleep|join)|wait|notify|notifyAll"
+                          + "|(Thread|ThreadPoolExecutor|BackgroundRunner|DaemonThreads)\\.<init>)\\(.*")))
+          .because("bindery.base.Scheduler has the clocks, waits and threads");
 
   @ArchTest
   static final ArchRule ONLY_LEASE_RECORD_CALLS_ITS_CONSTRUCTOR =

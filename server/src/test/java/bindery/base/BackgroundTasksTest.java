@@ -10,6 +10,7 @@ import bindery.cli.node.KeaHaPlugin;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.UnreachableException;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.FakeCluster;
@@ -152,12 +153,13 @@ final class BackgroundTasksTest {
             Optional.empty(),
             List.of(),
             Map.of(),
-            System::nanoTime),
+            Scheduler.SYSTEM),
         /* sendsHeartbeats= */ true,
         servers,
         servers,
         line -> {},
-        links -> {});
+        links -> {},
+        FeederEnvironment.system());
   }
 
   private static void awaitRuns(Set<String> awaited, Set<String> failing) {

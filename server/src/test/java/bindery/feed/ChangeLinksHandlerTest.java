@@ -3,6 +3,7 @@ package bindery.feed;
 import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import bindery.feed.link.ChangeLinksHandler;
 import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiCaller;
@@ -56,7 +57,8 @@ final class ChangeLinksHandlerTest {
             new LinkHandler(
                 proposer,
                 () -> CompletableFuture.completedFuture(new ReadPoint(0, 0, 0)),
-                store::view));
+                store::view,
+                Scheduler.SYSTEM));
   }
 
   @AfterEach

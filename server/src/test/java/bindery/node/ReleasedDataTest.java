@@ -5,8 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
@@ -209,12 +211,13 @@ final class ReleasedDataTest {
           KeaTailerFactory.create(
               options,
               new KeaConfigMonitor(
-                  Optional.empty(), Optional.empty(), List.of(), Map.of(), System::nanoTime),
+                  Optional.empty(), Optional.empty(), List.of(), Map.of(), Scheduler.SYSTEM),
               false,
               servers,
               auxiliaryServers,
               messages::add,
-              links -> {});
+              links -> {},
+              FeederEnvironment.system());
       CompletableFuture<Void> finished =
           CompletableFuture.runAsync(
               () -> {

@@ -9,10 +9,12 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.cli.CommandRun;
 import bindery.feeder.AckListener;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
@@ -112,12 +114,13 @@ final class RunningFeederTest {
                   Optional.of(Path.of(leases + ".position")),
                   TIMEOUT),
               new KeaConfigMonitor(
-                  Optional.empty(), Optional.of(config), List.of(), Map.of(), System::nanoTime),
+                  Optional.empty(), Optional.of(config), List.of(), Map.of(), Scheduler.SYSTEM),
               false,
               servers,
               servers,
               output::add,
-              links -> {});
+              links -> {},
+              FeederEnvironment.system());
       run =
           new FutureTask<>(
               () -> {
@@ -285,7 +288,8 @@ final class RunningFeederTest {
   @Test
   void displacedFeeder_waitsAlthoughItHasNothingToSend() throws Exception {
     FeederChecker checker = FeederChecker.of(servers, TIMEOUT);
-    FeederNameGuard guard = new FeederNameGuard(checker, source, "live", 1, System::nanoTime);
+    FeederNameGuard guard =
+        new FeederNameGuard(checker, source, "live", Path.of("state"), FeederEnvironment.system());
     FeederLifecycle lifecycle = new FeederLifecycle(servers, FeedOptions.DEFAULT, guard);
     SourceWatcher watcher =
         new SourceWatcher(checker, lifecycle, InstantSource.system(), time -> true, ids -> {});

@@ -69,7 +69,8 @@ public final class BackgroundRunner implements AutoCloseable {
     this(executor, BackgroundRunner::logTaskFailed);
   }
 
-  private BackgroundRunner(ScheduledExecutorService executor, FailureLog failureLog) {
+  /** Creates a runner that takes over an executor, for an owner that has its own log event. */
+  public BackgroundRunner(ScheduledExecutorService executor, FailureLog failureLog) {
     this.executor = executor;
     this.failureLog = failureLog;
   }
@@ -160,7 +161,7 @@ public final class BackgroundRunner implements AutoCloseable {
   }
 
   // This module has no logging library. The bindery command forwards the JDK's log to its own.
-  private static void logTaskFailed(String summary, Throwable failure) {
+  static void logTaskFailed(String summary, Throwable failure) {
     System.Logger logger = System.getLogger(BackgroundRunner.class.getName());
     logger.log(
         System.Logger.Level.ERROR,

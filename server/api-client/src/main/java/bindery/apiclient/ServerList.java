@@ -130,6 +130,15 @@ public final class ServerList implements AutoCloseable {
     return new ServerList(List.of(api), security, Diagnoser.NONE, true);
   }
 
+  /** Creates a list of one server whose channel the caller supplies, such as a simulated one. */
+  public static ServerList forChannel(HostPort address, ManagedChannel channel) {
+    ServerList servers = new ServerList(List.of(address));
+    synchronized (servers) {
+      servers.channels[0] = channel;
+    }
+    return servers;
+  }
+
   /** Explains why a server cannot be called, for error messages. */
   public interface Diagnoser {
     Diagnoser NONE =

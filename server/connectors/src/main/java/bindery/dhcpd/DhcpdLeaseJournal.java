@@ -7,13 +7,16 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 
 /** Opens an ISC dhcpd lease file for tailing. */
 public final class DhcpdLeaseJournal implements LeaseJournal {
   private final Path file;
   private final Duration pollInterval;
+  private final LongSupplier nanoClock;
 
-  public DhcpdLeaseJournal(Path file, Duration pollInterval) {
+  public DhcpdLeaseJournal(Path file, Duration pollInterval, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.file = file;
     this.pollInterval = pollInterval;
   }
@@ -27,11 +30,11 @@ public final class DhcpdLeaseJournal implements LeaseJournal {
 
   @Override
   public Tail open() throws IOException {
-    return DhcpdLeaseTail.open(file, pollInterval, System::nanoTime);
+    return DhcpdLeaseTail.open(file, pollInterval, nanoClock);
   }
 
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
-    return DhcpdLeaseTail.resume(file, position, pollInterval, System::nanoTime);
+    return DhcpdLeaseTail.resume(file, position, pollInterval, nanoClock);
   }
 }

@@ -1,6 +1,7 @@
 package bindery.feeder;
 
 import bindery.base.Plural;
+import bindery.base.Scheduler;
 import bindery.v1.Item;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -19,6 +20,7 @@ import java.util.function.LongSupplier;
  * @param isService whether the feeder runs unattended, and so retries UNAUTHENTICATED even before
  *     its first session: the certificate files may be renewed at any time
  * @param onQueued sees each item when it is queued; must not block
+ * @param scheduler the feeder's clocks and threads
  */
 public record FeedOptions(
     int windowItems,
@@ -28,7 +30,8 @@ public record FeedOptions(
     Duration giveUpAfter,
     LongSupplier sourceClockMillis,
     boolean isService,
-    Consumer<Item> onQueued) {
+    Consumer<Item> onQueued,
+    Scheduler scheduler) {
   /** For imports: 16,384 items or 4 MiB in flight; gives up after a minute without progress. */
   public static final FeedOptions DEFAULT =
       new FeedOptions(
@@ -39,7 +42,8 @@ public record FeedOptions(
           Duration.ofSeconds(60),
           () -> 0,
           false,
-          item -> {});
+          item -> {},
+          Scheduler.SYSTEM);
 
   public FeedOptions {
     if (windowItems < 1 || windowBytes < 1) {
@@ -63,17 +67,34 @@ public record FeedOptions(
         time,
         sourceClockMillis,
         isService,
-        onQueued);
+        onQueued,
+        scheduler);
   }
 
   public FeedOptions withTimeouts(Duration open, Duration ack) {
     return new FeedOptions(
-        windowItems, windowBytes, open, ack, giveUpAfter, sourceClockMillis, isService, onQueued);
+        windowItems,
+        windowBytes,
+        open,
+        ack,
+        giveUpAfter,
+        sourceClockMillis,
+        isService,
+        onQueued,
+        scheduler);
   }
 
   public FeedOptions withWindow(int items, int bytes) {
     return new FeedOptions(
-        items, bytes, openTimeout, ackTimeout, giveUpAfter, sourceClockMillis, isService, onQueued);
+        items,
+        bytes,
+        openTimeout,
+        ackTimeout,
+        giveUpAfter,
+        sourceClockMillis,
+        isService,
+        onQueued,
+        scheduler);
   }
 
   public FeedOptions withSourceClock(LongSupplier millis) {
@@ -85,7 +106,8 @@ public record FeedOptions(
         giveUpAfter,
         millis,
         isService,
-        onQueued);
+        onQueued,
+        scheduler);
   }
 
   public FeedOptions withItemListener(Consumer<Item> listener) {
@@ -97,7 +119,21 @@ public record FeedOptions(
         giveUpAfter,
         sourceClockMillis,
         isService,
-        listener);
+        listener,
+        scheduler);
+  }
+
+  public FeedOptions withScheduler(Scheduler other) {
+    return new FeedOptions(
+        windowItems,
+        windowBytes,
+        openTimeout,
+        ackTimeout,
+        giveUpAfter,
+        sourceClockMillis,
+        isService,
+        onQueued,
+        other);
   }
 
   public FeedOptions asService() {
@@ -109,6 +145,7 @@ public record FeedOptions(
         giveUpAfter,
         sourceClockMillis,
         true,
-        onQueued);
+        onQueued,
+        scheduler);
   }
 }

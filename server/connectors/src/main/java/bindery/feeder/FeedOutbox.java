@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ final class FeedOutbox {
   // Tag and length of an item within a batch.
   private static final int ITEM_FRAME_BYTES = 5;
 
+  private final LongSupplier nanoClock;
   private final Deque<SealedBatch> waiting = new ArrayDeque<>();
   private final Deque<SealedBatch> sent = new ArrayDeque<>();
   private Batch.Builder filling;
@@ -57,7 +59,8 @@ final class FeedOutbox {
   }
 
   /** Continues after the last sequence that the cluster reported for the first session. */
-  FeedOutbox(Opened first) {
+  FeedOutbox(Opened first, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     incarnation = first.getIncarnation();
     acknowledged = first.getLastSequence();
     filling = Batch.newBuilder().setFirstSequence(acknowledged + 1);
@@ -86,7 +89,7 @@ final class FeedOutbox {
   /**
    * A batch that takes no more items.
    *
-   * @param queuedNanos when its first item was queued, by {@link System#nanoTime}
+   * @param queuedNanos when its first item was queued, by the monotonic clock
    */
   record SealedBatch(Batch batch, int bytes, long queuedNanos) {
     long throughSequence() {
@@ -126,7 +129,7 @@ final class FeedOutbox {
     }
     SealedBatch oldest = hasSent() ? sent.peek() : waiting.peek();
     long queuedNanos = oldest == null ? fillingSinceNanos : oldest.queuedNanos();
-    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - queuedNanos);
+    return TimeUnit.NANOSECONDS.toMillis(nanoClock.getAsLong() - queuedNanos);
   }
 
   boolean hasSent() {
@@ -140,7 +143,7 @@ final class FeedOutbox {
       seal();
     }
     if (filling.getItemsCount() == 0) {
-      fillingSinceNanos = System.nanoTime();
+      fillingSinceNanos = nanoClock.getAsLong();
     }
     long sequence = nextSequence();
     filling.addItems(item);

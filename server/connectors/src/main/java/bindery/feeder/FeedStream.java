@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feeder.AckListener.Committed;
 import bindery.model.HostPort;
 import bindery.model.LineLimit;
@@ -59,13 +60,14 @@ public final class FeedStream implements AutoCloseable {
   // The cluster takes a feeder for stopped if it gets no clock sample for several such intervals.
   private static final Duration CLOCK_SAMPLE_INTERVAL = Duration.ofSeconds(20);
 
-  private final LineLimit retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit retryLogLimit;
+  private final Scheduler scheduler;
   private final ServerList servers;
   private final FeederId feeder;
   private final FeedOptions options;
   private final AckListener listener;
   private final FeedCall.Listener callbacks = new Callbacks();
-  private final BackgroundRunner timer = new BackgroundRunner("feed-stream", this::onTaskFailed);
+  private final BackgroundRunner timer;
 
   // Held while calling the listener, to keep the calls in order. Acquired before the monitor.
   private final ReentrantLock deliveryLock = new ReentrantLock();
@@ -96,7 +98,7 @@ public final class FeedStream implements AutoCloseable {
 
   @GuardedBy("this") private boolean isSendScheduled;
 
-  @GuardedBy("this") private long clockSampleNanos = System.nanoTime();
+  @GuardedBy("this") private long clockSampleNanos;
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -104,6 +106,10 @@ public final class FeedStream implements AutoCloseable {
     this.feeder = feeder;
     this.options = options;
     this.listener = listener;
+    scheduler = options.scheduler();
+    retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
+    timer = scheduler.newRunner("feed-stream", 1, this::onTaskFailed);
+    clockSampleNanos = scheduler.nanoTime();
     retryPolicy = new FeedRetryPolicy(options, servers.addresses().size());
   }
 
@@ -156,19 +162,19 @@ public final class FeedStream implements AutoCloseable {
    */
   private synchronized Optional<FeedCall> awaitSession() throws ApiException, InterruptedException {
     FeedCall watched = call;
-    long sinceNanos = System.nanoTime();
+    long sinceNanos = scheduler.nanoTime();
     while (outbox == null) {
       throwIfFailed();
       if (watched != null
           && watched == call
-          && System.nanoTime() - sinceNanos > ServerList.PROBE_DELAY.toNanos()) {
+          && scheduler.nanoTime() - sinceNanos > ServerList.PROBE_DELAY.toNanos()) {
         return Optional.of(watched);
       }
       if (watched != call) {
         watched = call;
-        sinceNanos = System.nanoTime();
+        sinceNanos = scheduler.nanoTime();
       }
-      wait(TICK_MILLIS);
+      scheduler.await(this, TICK_MILLIS);
     }
     return Optional.empty();
   }
@@ -220,7 +226,7 @@ public final class FeedStream implements AutoCloseable {
    * @param isCommitAwaited whether the items' writers wait for the acknowledgement; must not block
    */
   public synchronized void paceBatches(BooleanSupplier isCommitAwaited) {
-    pacer = new BatchPacer(isCommitAwaited, System.nanoTime());
+    pacer = new BatchPacer(isCommitAwaited, scheduler.nanoTime());
   }
 
   /** Returns how long the oldest item has waited for its acknowledgement; 0 if there is none. */
@@ -250,7 +256,7 @@ public final class FeedStream implements AutoCloseable {
   public synchronized long put(Item item) throws ApiException, InterruptedException {
     OptionalLong sequence = offer(item);
     while (sequence.isEmpty()) {
-      wait(TICK_MILLIS);
+      scheduler.await(this, TICK_MILLIS);
       sequence = offer(item);
     }
     return sequence.getAsLong();
@@ -282,7 +288,7 @@ public final class FeedStream implements AutoCloseable {
       sendPending();
       while (deliveredThrough < through) {
         throwIfFailed();
-        wait(TICK_MILLIS);
+        scheduler.await(this, TICK_MILLIS);
       }
     } finally {
       flushers--;
@@ -304,7 +310,7 @@ public final class FeedStream implements AutoCloseable {
           call.cancel("the feeder closed its stream");
         }
       }
-      notifyAll();
+      scheduler.signalAll(this);
     }
     timer.close();
   }
@@ -337,7 +343,7 @@ public final class FeedStream implements AutoCloseable {
     if (closed || failure != null) {
       return;
     }
-    retryPolicy.startWaiting(System.nanoTime());
+    retryPolicy.startWaiting(scheduler.nanoTime());
     try {
       call = new FeedCall(callbacks, servers.current());
       call.start(
@@ -361,7 +367,7 @@ public final class FeedStream implements AutoCloseable {
       boolean idle = !buffer.hasSent();
       // The cluster cannot distinguish a batch that waited in a queue from a clock that is behind.
       boolean canSampleClock = idle || buffer.oldestAgeMillis() < BACKLOG_MILLIS_MIN;
-      if (!canSampleClock && options.isService() && isClockSampleDue(System.nanoTime())) {
+      if (!canSampleClock && options.isService() && isClockSampleDue(scheduler.nanoTime())) {
         return; // continues with a sample once the batches in flight are acknowledged
       }
       FeedOutbox.SealedBatch next = buffer.next(flushers > 0 || (idle && !isPacing()));
@@ -369,11 +375,11 @@ public final class FeedStream implements AutoCloseable {
         return;
       }
       if (idle) {
-        retryPolicy.startWaiting(System.nanoTime());
+        retryPolicy.startWaiting(scheduler.nanoTime());
       }
       Batch.Builder batch = next.batch().toBuilder();
       if (canSampleClock) {
-        clockSampleNanos = System.nanoTime();
+        clockSampleNanos = scheduler.nanoTime();
         batch.setSourceClockMillis(options.sourceClockMillis().getAsLong());
       }
       syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));
@@ -390,7 +396,7 @@ public final class FeedStream implements AutoCloseable {
     long holdNanos =
         pacer == null || outbox().isEmpty()
             ? 0
-            : pacer.holdNanos(outbox().itemCount(), System.nanoTime());
+            : pacer.holdNanos(outbox().itemCount(), scheduler.nanoTime());
     if (holdNanos > 0 && !isSendScheduled) {
       isSendScheduled = true;
       var unused = timer.schedule("feed-send", Duration.ofNanos(holdNanos), this::sendHeld);
@@ -445,7 +451,7 @@ public final class FeedStream implements AutoCloseable {
     }
     String reason =
         isAwaiting(unanswered)
-            ? retryPolicy.timeoutMessage(unanswered.isOpened(), System.nanoTime())
+            ? retryPolicy.timeoutMessage(unanswered.isOpened(), scheduler.nanoTime())
             : null;
     if (reason != null) {
       unanswered.cancel(reason);
@@ -463,7 +469,7 @@ public final class FeedStream implements AutoCloseable {
       call.cancel(String.valueOf(reason.getMessage()));
       call = null;
     }
-    notifyAll();
+    scheduler.signalAll(this);
   }
 
   @GuardedBy("this") private void onCallFailed(FeedCall failedCall, Status status) {
@@ -487,7 +493,8 @@ public final class FeedStream implements AutoCloseable {
     if (failureKind == null && status.getCode() != Status.Code.RESOURCE_EXHAUSTED) {
       servers.failOver(failedCall.server());
     }
-    if (failureKind == null && !retryPolicy.recordFailure(text, wasAwaiting, System.nanoTime())) {
+    if (failureKind == null
+        && !retryPolicy.recordFailure(text, wasAwaiting, scheduler.nanoTime())) {
       failureKind = Kind.UNREACHABLE;
       text = "no progress for " + options.giveUpAfter().toMillis() + " ms; last error: " + text;
     }
@@ -519,7 +526,7 @@ public final class FeedStream implements AutoCloseable {
       return;
     }
     if (outbox == null) {
-      outbox = new FeedOutbox(response);
+      outbox = new FeedOutbox(response, scheduler::nanoTime);
       deliveredThrough = response.getLastSequence();
     }
     try {
@@ -533,7 +540,7 @@ public final class FeedStream implements AutoCloseable {
     if (outbox().isEmpty()) {
       retryPolicy.recordProgress();
     }
-    notifyAll();
+    scheduler.signalAll(this);
     sendPending();
   }
 
@@ -541,7 +548,7 @@ public final class FeedStream implements AutoCloseable {
   // matches no batch.
   @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
     if (pacer != null) {
-      pacer.recordAck(outbox().itemCount(), System.nanoTime());
+      pacer.recordAck(outbox().itemCount(), scheduler.nanoTime());
     }
     FeedOutbox.SealedBatch batch = outbox().acknowledge(ack.getThroughSequence());
     if (batch == null) {
@@ -553,8 +560,8 @@ public final class FeedStream implements AutoCloseable {
       return null;
     }
     retryPolicy.recordProgress();
-    retryPolicy.startWaiting(System.nanoTime());
-    notifyAll();
+    retryPolicy.startWaiting(scheduler.nanoTime());
+    scheduler.signalAll(this);
     sendPending();
     return batch.committed(ack);
   }
@@ -602,7 +609,7 @@ public final class FeedStream implements AutoCloseable {
       }
       synchronized (FeedStream.this) {
         deliveredThrough = committed.throughSequence();
-        FeedStream.this.notifyAll();
+        scheduler.signalAll(FeedStream.this);
       }
     }
 

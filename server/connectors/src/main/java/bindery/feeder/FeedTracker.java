@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.base.Scheduler;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.LineRange;
@@ -19,7 +20,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +36,7 @@ public final class FeedTracker {
 
   static final int BYTES_MAX = 2 << 20;
 
-  private final LongSupplier nanoClock;
+  private final Scheduler scheduler;
   private final RejectListener rejectListener;
   private final WarningListener warningListener;
 
@@ -210,11 +210,11 @@ public final class FeedTracker {
   }
 
   public FeedTracker(
-      LongSupplier nanoClock, RejectListener rejectListener, WarningListener warningListener) {
+      Scheduler scheduler, RejectListener rejectListener, WarningListener warningListener) {
     this.warningListener = warningListener;
-    this.nanoClock = nanoClock;
+    this.scheduler = scheduler;
     this.rejectListener = rejectListener;
-    progressNanos = nanoClock.getAsLong();
+    progressNanos = scheduler.nanoTime();
   }
 
   public AckListener begin() {
@@ -233,7 +233,7 @@ public final class FeedTracker {
     bytes = 0;
     waiting = 0;
     acked = from;
-    progressNanos = nanoClock.getAsLong();
+    progressNanos = scheduler.nanoTime();
     streamNumber++;
     long ownNumber = streamNumber;
     return items -> onCommitted(ownNumber, items);
@@ -274,7 +274,7 @@ public final class FeedTracker {
 
   @GuardedBy("this") private void add(InFlight item) {
     if (inFlight.isEmpty()) {
-      progressNanos = nanoClock.getAsLong();
+      progressNanos = scheduler.nanoTime();
     }
     inFlight.add(item);
     bytes += item.bytes();
@@ -335,7 +335,7 @@ public final class FeedTracker {
       }
     }
     acked = new AckedProgress(items.throughSequence(), position);
-    progressNanos = nanoClock.getAsLong();
+    progressNanos = scheduler.nanoTime();
     wake();
   }
 
@@ -424,26 +424,26 @@ public final class FeedTracker {
 
   public synchronized void awaitProgress(long millis) throws InterruptedException {
     long before = wakeups;
-    long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+    long deadline = scheduler.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (!inFlight.isEmpty() && wakeups == before) {
-      long left = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+      long left = TimeUnit.NANOSECONDS.toMillis(deadline - scheduler.nanoTime());
       if (left <= 0) {
         return;
       }
-      wait(left);
+      scheduler.await(this, left);
     }
   }
 
   public synchronized void wake() {
     wakeups++;
-    notifyAll();
+    scheduler.signalAll(this);
   }
 
   /** Returns how long items have waited without any acknowledgement; 0 if none is in flight. */
   public synchronized long waitingSeconds() {
     return inFlight.isEmpty()
         ? 0
-        : TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - progressNanos);
+        : TimeUnit.NANOSECONDS.toSeconds(scheduler.nanoTime() - progressNanos);
   }
 
   public synchronized AckedProgress acked() {

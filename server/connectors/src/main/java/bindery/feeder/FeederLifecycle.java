@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.model.LineLimit;
 import bindery.v1.CheckFeederResponse;
 import java.io.IOException;
@@ -12,7 +13,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -95,10 +95,11 @@ public final class FeederLifecycle {
     }
   }
 
+  private final Scheduler scheduler;
   private final ServerList servers;
   private final FeedOptions options;
   private final FeederNameGuard guard;
-  private final LineLimit guestLogLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit guestLogLimit;
   private volatile @Nullable FeedStream stream;
 
   // Accessed only by the running thread.
@@ -114,6 +115,8 @@ public final class FeederLifecycle {
     this.servers = servers;
     this.options = options.asService().withGiveUpAfter(NO_DEADLINE);
     this.guard = guard;
+    scheduler = options.scheduler();
+    guestLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
   }
 
   public FeederNameGuard guard() {
@@ -124,12 +127,11 @@ public final class FeederLifecycle {
    * Runs sessions until the feeder stops.
    *
    * @param savedEpoch the epoch to resume; empty to start over
-   * @param clock the time that epochs come from, in milliseconds since 1970
    * @throws ApiException {@code FENCED} if another program feeds under this name and the node is
    *     too old to say for how long, {@code REFUSED} if the cluster refuses this feeder, or what
    *     {@link Feeder#onFailure} throws
    */
-  public void run(Feeder feeder, OptionalLong savedEpoch, LongSupplier clock)
+  public void run(Feeder feeder, OptionalLong savedEpoch)
       throws ApiException, InterruptedException, IOException {
     epoch = savedEpoch.orElse(0);
     boolean isResuming = savedEpoch.isPresent();
@@ -145,13 +147,13 @@ public final class FeederLifecycle {
         isResuming = false;
       }
       if (!isResuming) {
-        epoch = feeder.reserveEpoch(Math.max(clock.getAsLong(), epoch + 1));
+        epoch = feeder.reserveEpoch(Math.max(scheduler.millis(), epoch + 1));
       }
       if (claim.id().isGuest()) {
         runGuestSession(feeder, claim.id().withEpoch(epoch));
         continue;
       }
-      long startNanos = System.nanoTime();
+      long startNanos = scheduler.nanoTime();
       try {
         runSession(feeder, claim.id().withEpoch(epoch), isResuming);
         isResuming = false;
@@ -160,8 +162,8 @@ public final class FeederLifecycle {
           // The position stays valid if that session was this feeder's, before a crash.
           awaitName(feeder, e);
         } else {
-          long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-          recover(feeder, e, findConflict(e, isResuming, clock.getAsLong(), elapsedMillis));
+          long elapsedMillis = TimeUnit.NANOSECONDS.toMillis(scheduler.nanoTime() - startNanos);
+          recover(feeder, e, findConflict(e, isResuming, scheduler.millis(), elapsedMillis));
           isResuming = false;
         }
       }
@@ -184,7 +186,7 @@ public final class FeederLifecycle {
   private void runGuestSession(Feeder feeder, FeederId id)
       throws InterruptedException, IOException {
     AtomicReference<FeedStream> session = new AtomicReference<>();
-    try (BackgroundRunner checks = new BackgroundRunner("guest-checks")) {
+    try (BackgroundRunner checks = scheduler.newRunner("guest-checks")) {
       // The checks also run during the open, so that an outage does not count as the owner's
       // absence.
       checks.repeat(

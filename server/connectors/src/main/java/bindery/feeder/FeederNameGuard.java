@@ -3,6 +3,7 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.FeederChecker;
+import bindery.base.Scheduler;
 import bindery.feeder.NameState.Event;
 import bindery.model.LineLimit;
 import bindery.v1.CheckFeederRequest;
@@ -10,10 +11,7 @@ import bindery.v1.CheckFeederResponse;
 import bindery.v1.GuestIdentity;
 import bindery.v1.Open;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -34,13 +32,13 @@ public final class FeederNameGuard {
   static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private static final Logger LOG = LoggerFactory.getLogger(FeederNameGuard.class);
-  private static final SecureRandom RANDOM = new SecureRandom();
 
   private final LineLimit failureLogLimit;
   private final FeederChecker cluster;
   private final String source;
   private final String feeder;
-  private final LongSupplier nanoClock;
+  private final Scheduler scheduler;
+  private final LongSupplier random;
 
   @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
@@ -48,7 +46,7 @@ public final class FeederNameGuard {
 
   @GuardedBy("this") private RivalObserver rival = new RivalObserver();
 
-  @GuardedBy("this") private long instance = newInstance();
+  @GuardedBy("this") private long instance;
 
   @GuardedBy("this") private long waitStartNanos;
 
@@ -74,40 +72,27 @@ public final class FeederNameGuard {
   /**
    * Creates the guard without a check.
    *
-   * @param installation identifies this feeder across restarts; see {@link #installationOf}
+   * @param ownPath a file or directory that identifies this feeder on its host across restarts
    */
   public FeederNameGuard(
       FeederChecker cluster,
       String source,
       String feeder,
-      long installation,
-      LongSupplier nanoClock) {
+      Path ownPath,
+      FeederEnvironment environment) {
     this.cluster = cluster;
     this.source = source;
     this.feeder = feeder;
-    this.nanoClock = nanoClock;
-    identity.setInstallation(installation);
-    waitStartNanos = nanoClock.getAsLong();
-    failureLogLimit = new LineLimit(1, Duration.ofMinutes(1), nanoClock);
+    scheduler = environment.scheduler();
+    random = environment.random();
+    instance = newInstance();
+    identity.setInstallation(environment.installation().applyAsLong(ownPath));
+    waitStartNanos = scheduler.nanoTime();
+    failureLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
   }
 
-  /**
-   * Returns a number that distinguishes feeders behind one IP address, by host name and a path of
-   * theirs.
-   */
-  public static long installationOf(Path path) {
-    String host = "";
-    try {
-      // InetAddress would ask DNS, which may be down during an outage.
-      host = Files.readString(Path.of("/proc/sys/kernel/hostname"));
-    } catch (IOException e) {
-      LOG.debug("cannot read the host name: {}", e.toString());
-    }
-    return (host + path.toAbsolutePath()).hashCode();
-  }
-
-  private static long newInstance() {
-    return RANDOM.nextLong() | 1;
+  private long newInstance() {
+    return random.getAsLong() | 1;
   }
 
   /** Returns the session to open now; empty if the feeder must wait. */
@@ -139,7 +124,9 @@ public final class FeederNameGuard {
     }
     return rival
         .lastGrant()
-        .or(() -> Optional.of(Instant.now().minusNanos(nanoClock.getAsLong() - waitStartNanos)));
+        .or(
+            () ->
+                Optional.of(scheduler.instant().minusNanos(scheduler.nanoTime() - waitStartNanos)));
   }
 
   /**
@@ -174,7 +161,7 @@ public final class FeederNameGuard {
     }
     LOG.info(
         "event=feeder_reloaded this feeder takes over if the other program with its name has stopped, or stops within a minute");
-    rival.restartOverlap(nanoClock.getAsLong());
+    rival.restartOverlap(scheduler.nanoTime());
     fire(Event.RELOADED);
     return true;
   }
@@ -223,7 +210,7 @@ public final class FeederNameGuard {
       identity.setName(other.getGuest().getName());
     }
     boolean knewRival = state.hasRival() && rival.hasObserved();
-    Set<Event> events = rival.observe(other, nanoClock.getAsLong());
+    Set<Event> events = rival.observe(other, scheduler.nanoTime());
     (other.getInstance() == instance ? Set.of(Event.OWN_SESSION) : events).forEach(this::fire);
     if (state.hasRival() && !knewRival) {
       LOG.warn(
@@ -245,7 +232,7 @@ public final class FeederNameGuard {
       fire(Event.CHECK_UNSUPPORTED);
     }
     if (!state.holdsName()) {
-      rival.onCheckFailed(nanoClock.getAsLong());
+      rival.onCheckFailed(scheduler.nanoTime());
       throw failure;
     }
   }
@@ -259,7 +246,7 @@ public final class FeederNameGuard {
     }
     if (before.holdsName() && !state.holdsName()) {
       rival = new RivalObserver();
-      waitStartNanos = nanoClock.getAsLong();
+      waitStartNanos = scheduler.nanoTime();
       replacesInstance = OptionalLong.empty();
     }
     switch (state) {
@@ -314,7 +301,7 @@ public final class FeederNameGuard {
   /** Blocks until the feeder has the name, or a new check shows that it may be a guest. */
   void awaitClaim() throws InterruptedException {
     while (!holdsName()) {
-      Thread.sleep(POLL_INTERVAL.toMillis());
+      scheduler.sleep(POLL_INTERVAL);
       poll();
       if (isGuest()) {
         return;

@@ -2,6 +2,7 @@ package bindery.feeder;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.base.Scheduler;
 import bindery.v1.JobStatus;
 import bindery.v1.StatusResponse;
 import java.time.Duration;
@@ -12,7 +13,7 @@ import java.util.Optional;
  * after it has counted them, and the count is deleted with the job.
  */
 public final class SweepCount {
-  private static final long POLL_MILLIS = 100;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private SweepCount() {}
 
@@ -24,11 +25,11 @@ public final class SweepCount {
    * @return empty on timeout, if no node responds, or if the sweep has already finished
    */
   public static Optional<JobStatus> await(
-      AdminClient admin, String source, long revision, Duration timeout)
+      AdminClient admin, String source, long revision, Duration timeout, Scheduler scheduler)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    long deadline = scheduler.nanoTime() + timeout.toNanos();
     try {
-      while (System.nanoTime() - deadline < 0) {
+      while (scheduler.nanoTime() - deadline < 0) {
         StatusResponse status = admin.status();
         Optional<JobStatus> sweep =
             status.getJobsList().stream()
@@ -38,7 +39,7 @@ public final class SweepCount {
             && (sweep.isEmpty() || sweep.get().getKind() != JobStatus.Kind.SWEEP_COUNTING)) {
           return sweep;
         }
-        Thread.sleep(POLL_MILLIS);
+        scheduler.sleep(POLL_INTERVAL);
       }
     } catch (ApiException e) {
       return Optional.empty(); // the resync succeeded; only the count is missing

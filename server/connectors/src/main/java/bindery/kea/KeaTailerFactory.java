@@ -3,6 +3,8 @@ package bindery.kea;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.LeaseFileTailer.BackgroundTask;
@@ -41,25 +43,32 @@ public final class KeaTailerFactory {
       ServerList servers,
       ServerList adminServers,
       Consumer<String> reporter,
-      Consumer<KeaLinkSync> onLinkSync) {
+      Consumer<KeaLinkSync> onLinkSync,
+      FeederEnvironment environment) {
+    Scheduler scheduler = environment.scheduler();
     return new LeaseFileTailer(
         options,
         new ObservedJournal(
-            new KeaLeaseJournal(options.file(), options.pollInterval(), monitor::relayVariables),
+            new KeaLeaseJournal(
+                options.file(),
+                options.pollInterval(),
+                monitor::relayVariables,
+                scheduler::nanoTime),
             monitor::onExchange),
         servers,
         adminServers,
         reporter,
         sendHeartbeat -> {
           List<BackgroundTask> tasks = new ArrayList<>();
-          tasks.add(linkSyncTask(monitor, options, adminServers, reporter, onLinkSync));
+          tasks.add(linkSyncTask(monitor, options, adminServers, reporter, onLinkSync, scheduler));
           if (sendsHeartbeats) {
             tasks.add(
                 new KeaLivenessProbe(
                     monitor, new AdminClient(adminServers, options.callTimeout()), sendHeartbeat));
           }
           return tasks;
-        });
+        },
+        environment);
   }
 
   private static BackgroundTask linkSyncTask(
@@ -67,7 +76,8 @@ public final class KeaTailerFactory {
       TailerOptions options,
       ServerList adminServers,
       Consumer<String> reporter,
-      Consumer<KeaLinkSync> onLinkSync) {
+      Consumer<KeaLinkSync> onLinkSync,
+      Scheduler scheduler) {
     KeaLinkSync linkSync =
         new KeaLinkSync(
             monitor,
@@ -76,7 +86,7 @@ public final class KeaTailerFactory {
                 new LinkClient(adminServers, options.callTimeout()),
                 change -> reporter.accept("link " + change)),
             reporter,
-            System::nanoTime);
+            scheduler::nanoTime);
     onLinkSync.accept(linkSync);
     return new BackgroundTask() {
       @Override

@@ -2,6 +2,7 @@ package bindery.feeder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.LineRange;
@@ -30,7 +31,7 @@ final class FeedTrackerTest {
   private final List<String> warnings = new ArrayList<>();
   private final FeedTracker tracker =
       new FeedTracker(
-          System::nanoTime,
+          Scheduler.SYSTEM,
           (lines, lease, reason) -> rejects.add(lease + " " + lines + ": " + reason),
           (lines, message) -> warnings.add(lines + ": " + message));
   private final AckListener listener = tracker.begin(AckedProgress.NONE);

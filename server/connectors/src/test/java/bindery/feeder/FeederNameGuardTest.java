@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
+import bindery.base.TestSchedulers;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.CheckFeederResponse.SessionState;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,7 +31,12 @@ final class FeederNameGuardTest {
   private @Nullable Kind failure;
   private final FeederNameGuard guard =
       new FeederNameGuard(
-          request -> respond(), "kea1", "kea-csv", 1, () -> TimeUnit.SECONDS.toNanos(seconds));
+          request -> respond(),
+          "kea1",
+          "kea-csv",
+          Path.of("leases"),
+          FeederEnvironment.of(
+              TestSchedulers.withNanoTime(() -> TimeUnit.SECONDS.toNanos(seconds)), Map.of()));
 
   private CheckFeederResponse respond() throws ApiException {
     if (failure != null) {

@@ -2,10 +2,13 @@ package bindery.feeder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.TestSchedulers;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.CheckFeederResponse.SessionState;
 import bindery.v1.SessionGrants;
+import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +32,12 @@ final class TakeoverByGrantsTest {
           .setState(SessionState.ACTIVE);
   private final FeederNameGuard guard =
       new FeederNameGuard(
-          request -> other.build(), "kea1", "kea-csv", 1, () -> TimeUnit.SECONDS.toNanos(seconds));
+          request -> other.build(),
+          "kea1",
+          "kea-csv",
+          Path.of("leases"),
+          FeederEnvironment.of(
+              TestSchedulers.withNanoTime(() -> TimeUnit.SECONDS.toNanos(seconds)), Map.of()));
 
   @BeforeEach
   void waitBesideAServingRival() throws Exception {

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
+import bindery.base.TestSchedulers;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.SavedPositionReader;
 import bindery.feeder.tail.TailerOptions;
@@ -89,18 +92,20 @@ abstract class TailerTestBase {
           KeaTailerFactory.create(
               options,
               new KeaConfigMonitor(
-                  controlSocket, configuration, List.of(), Map.of(), System::nanoTime),
+                  controlSocket, configuration, List.of(), Map.of(), Scheduler.SYSTEM),
               controlSocket.isPresent(),
               servers,
               adminServers,
               statusLines::add,
-              links -> {});
+              links -> {},
+              FeederEnvironment.of(
+                  TestSchedulers.withNanoTime(() -> System.nanoTime() + skippedNanos.get()),
+                  Map.of()));
       Thread thread =
           new Thread(
               () -> {
                 try {
-                  tailer.run(
-                      System::currentTimeMillis, () -> System.nanoTime() + skippedNanos.get());
+                  tailer.run();
                   completion.complete(null);
                 } catch (Exception e) {
                   completion.completeExceptionally(e);

@@ -1,6 +1,6 @@
 package bindery.feed;
 
-import bindery.base.DaemonThreads;
+import bindery.base.Scheduler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.ClientConnection;
 import bindery.grpc.GrpcErrors;
@@ -17,11 +17,8 @@ import bindery.v1.FeederConnection;
 import bindery.v1.Open;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -34,20 +31,17 @@ final class CheckFeederHandler implements AutoCloseable {
   private final Supplier<CompletableFuture<?>> barrier;
   private final Supplier<StoreView> views;
   private final SessionLocator sessions;
-  private final ExecutorService reader =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          0,
-          TimeUnit.SECONDS,
-          new ArrayBlockingQueue<>(QUEUED_MAX),
-          new DaemonThreads("feeder-checks"));
+  private final ExecutorService reader;
 
   CheckFeederHandler(
-      Supplier<CompletableFuture<?>> barrier, Supplier<StoreView> views, SessionLocator sessions) {
+      Supplier<CompletableFuture<?>> barrier,
+      Supplier<StoreView> views,
+      SessionLocator sessions,
+      Scheduler scheduler) {
     this.barrier = barrier;
     this.views = views;
     this.sessions = sessions;
+    reader = scheduler.newExecutor("feeder-checks", 1, QUEUED_MAX);
   }
 
   void handle(

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Scheduler;
 import bindery.store.StoreView;
 import java.util.function.Supplier;
 
@@ -11,20 +12,23 @@ record FeedContext(
     FeedLimits limits,
     FeedMetrics metrics,
     SessionRegistry registry,
-    Supplier<StoreView> views) {
+    Supplier<StoreView> views,
+    Scheduler scheduler) {
   static FeedContext of(
       PriorityProposer proposer,
       FeedLimits limits,
       FeedMetrics metrics,
       SessionRegistry registry,
-      Supplier<StoreView> views) {
+      Supplier<StoreView> views,
+      Scheduler scheduler) {
     return new FeedContext(
         proposer,
-        new ProposalBatcher(proposer, metrics, limits.retryTimeout()),
+        new ProposalBatcher(proposer, metrics, limits.retryTimeout(), scheduler),
         new ByteBudget(limits.bytesMax()),
         limits,
         metrics,
         registry,
-        views);
+        views,
+        scheduler);
   }
 }

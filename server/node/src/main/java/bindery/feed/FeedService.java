@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Scheduler;
 import bindery.feed.link.ChangeLinksHandler;
 import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiCaller;
@@ -11,7 +12,7 @@ import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
 import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.RemoveSource;
-import bindery.raft.Replica;
+import bindery.raft.ReplicatedStore;
 import bindery.store.StoreView;
 import bindery.v1.AcceptSweepRequest;
 import bindery.v1.AcceptSweepResponse;
@@ -61,30 +62,36 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
       FeedLimits limits,
       FeedMetrics metrics,
       SessionRegistry registry,
-      Supplier<StoreView> views) {
+      Supplier<StoreView> views,
+      Scheduler scheduler) {
     this.links = links;
     this.checks = checks;
     changeLinksHandler = new ChangeLinksHandler(proposer, links);
     this.proposer = proposer;
-    context = FeedContext.of(proposer, limits, metrics, registry, views);
+    context = FeedContext.of(proposer, limits, metrics, registry, views, scheduler);
   }
 
   public static FeedService of(
-      Replica replica, SessionRegistry sessions, PrometheusRegistry registry) {
+      ReplicatedStore replica,
+      SessionRegistry sessions,
+      PrometheusRegistry registry,
+      Scheduler scheduler) {
     PriorityProposer proposer = replica::propose;
     FeedMetrics metrics = new FeedMetrics(registry);
     FeedService feed =
         new FeedService(
             proposer,
-            new LinkHandler(proposer, replica::barrier, replica.store()::view),
+            new LinkHandler(proposer, replica::barrier, replica.store()::view, scheduler),
             new CheckFeederHandler(
                 replica::barrier,
                 replica.store()::view,
-                new SessionLocator(sessions, () -> replica.status().members())),
+                new SessionLocator(sessions, () -> replica.status().members()),
+                scheduler),
             FeedLimits.DEFAULT,
             metrics,
             sessions,
-            replica::trustedView);
+            replica::trustedView,
+            scheduler);
     metrics.registerPendingBytes(feed::pendingBytes);
     return feed;
   }

@@ -1,6 +1,7 @@
 package bindery.feed;
 
 import bindery.base.Plural;
+import bindery.base.Scheduler;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.ApiServer;
@@ -58,6 +59,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     CLOSED
   }
 
+  private final Scheduler scheduler;
   private final Proposer proposer;
   private final ProposalBatcher batcher;
   private final ByteBudget budget;
@@ -71,8 +73,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
   // Operators often cannot fix the relay, so the same warning comes with every renewal.
-  private final LineLimit warningLogLimit =
-      new LineLimit(3, Duration.ofMinutes(10), System::nanoTime);
+  private final LineLimit warningLogLimit;
 
   @GuardedBy("this") private State state = State.NEW;
 
@@ -104,6 +105,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       ClientConnection client,
       ServerCallStreamObserver<FeedResponse> feeder,
       Consumer<FeedSession> onClose) {
+    scheduler = context.scheduler();
     proposer = context.proposer();
     batcher = context.batcher();
     budget = context.budget();
@@ -116,6 +118,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     this.client = client;
     this.feeder = feeder;
     this.onClose = onClose;
+    warningLogLimit = new LineLimit(3, Duration.ofMinutes(10), scheduler::nanoTime);
   }
 
   /** Takes over the stream's flow control. Must be called within the service method. */
@@ -142,7 +145,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     if (budget.tryAdmit(priorityTracker.priority(), this::onBudgetAvailable)) {
       isMessageRequested = true;
       if (activity != null) {
-        activity.onMessageRequested(System.nanoTime());
+        activity.onMessageRequested(scheduler.nanoTime());
       }
       feeder.request(1);
     } else {
@@ -301,7 +304,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
                 open,
                 result.getOpen().getSession(),
                 result.getOpen().getSyncOpen(),
-                System.nanoTime());
+                scheduler.instant(),
+                scheduler.nanoTime());
         registry.add(open, activity, client, this::close);
         feeder.onNext(
             FeedResponse.newBuilder()
@@ -364,9 +368,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       expected = nextSequence;
       source = target.source();
       if (first <= expected) {
-        activity.observe(batch, expected, System.nanoTime());
+        activity.observe(batch, expected, scheduler.nanoTime());
         nextSequence = Math.max(expected, first + count);
-        pending.add(new PendingBatch(first, count, bytes, mapped));
+        pending.add(new PendingBatch(first, count, bytes, mapped, scheduler.nanoTime()));
         pendingBytes += bytes;
         budget.acquire(bytes);
         batcher.add(target, mapped.segments());
@@ -428,8 +432,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         pending.remove();
         pendingBytes -= oldest.bytes();
         released = oldest.bytes();
-        oldest.recordMetrics(metrics);
-        activity.acknowledge(System.nanoTime());
+        oldest.recordMetrics(metrics, scheduler.nanoTime());
+        activity.acknowledge(scheduler.nanoTime());
         feeder.onNext(FeedResponse.newBuilder().setAck(oldest.toAck()).build());
         completeIfDone();
       }
@@ -479,7 +483,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       state = State.CLOSED;
       if (activity != null) {
         boolean wasSilent = status.equals(RequestMessageGuard.CLIENT_SILENT);
-        activity.end(System.nanoTime() - (wasSilent ? ApiServer.CLIENT_SILENCE_MAX.toNanos() : 0));
+        activity.end(
+            scheduler.nanoTime() - (wasSilent ? ApiServer.CLIENT_SILENCE_MAX.toNanos() : 0));
       }
       closedQueue = queue;
       released = pendingBytes;

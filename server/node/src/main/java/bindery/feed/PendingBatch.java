@@ -15,14 +15,15 @@ final class PendingBatch {
   private final long firstSequence;
   private final int items;
   private final int bytes;
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private int segmentsLeft;
   private long revision;
   private long unchanged;
   private final SortedMap<Long, ItemResult> results = new TreeMap<>();
   private final List<ItemWarning> warnings;
 
-  PendingBatch(long firstSequence, int items, int bytes, MappedBatch mapped) {
+  PendingBatch(long firstSequence, int items, int bytes, MappedBatch mapped, long nowNanos) {
+    startNanos = nowNanos;
     this.firstSequence = firstSequence;
     this.items = items;
     this.bytes = bytes;
@@ -61,8 +62,8 @@ final class PendingBatch {
         .build();
   }
 
-  void recordMetrics(FeedMetrics metrics) {
-    metrics.recordAck(items, results.values(), System.nanoTime() - startNanos);
+  void recordMetrics(FeedMetrics metrics, long nowNanos) {
+    metrics.recordAck(items, results.values(), nowNanos - startNanos);
     metrics.recordUnchanged(unchanged);
     warnings.forEach(metrics::recordWarning);
   }

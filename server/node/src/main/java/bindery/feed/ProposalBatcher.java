@@ -1,6 +1,7 @@
 package bindery.feed;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.GrpcErrors;
 import bindery.log.v1.GroupResult;
@@ -49,15 +50,16 @@ final class ProposalBatcher implements AutoCloseable {
   private static final int GAP_RETRIES_MAX = 3;
   private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(50);
 
+  private final Scheduler clock;
   private final PriorityProposer proposer;
   private final FeedMetrics metrics;
   private final Duration retryTimeout;
   private final LongUnaryOperator lingerNanos;
-  private final BackgroundRunner runner = new BackgroundRunner("feed-acks");
+  private final BackgroundRunner runner;
 
-  @GuardedBy("this") private final SegmentScheduler live = new SegmentScheduler(ProposalPriority.LIVE);
+  @GuardedBy("this") private final SegmentScheduler live;
 
-  @GuardedBy("this") private final SegmentScheduler bulk = new SegmentScheduler(ProposalPriority.BULK);
+  @GuardedBy("this") private final SegmentScheduler bulk;
 
   @GuardedBy("this") private boolean proposing;
 
@@ -65,9 +67,10 @@ final class ProposalBatcher implements AutoCloseable {
 
   @GuardedBy("this") private boolean closed;
 
-  ProposalBatcher(PriorityProposer proposer, FeedMetrics metrics, Duration retryTimeout) {
+  ProposalBatcher(
+      PriorityProposer proposer, FeedMetrics metrics, Duration retryTimeout, Scheduler clock) {
     // A wait for feeders that send nothing at most doubles the latency of an entry.
-    this(proposer, metrics, retryTimeout, latency -> Math.min(latency, LINGER_NANOS_MAX));
+    this(proposer, metrics, retryTimeout, clock, latency -> Math.min(latency, LINGER_NANOS_MAX));
   }
 
   /**
@@ -80,11 +83,16 @@ final class ProposalBatcher implements AutoCloseable {
       PriorityProposer proposer,
       FeedMetrics metrics,
       Duration retryTimeout,
+      Scheduler clock,
       LongUnaryOperator lingerNanos) {
     this.proposer = proposer;
     this.metrics = metrics;
     this.retryTimeout = retryTimeout;
     this.lingerNanos = lingerNanos;
+    this.clock = clock;
+    runner = clock.newRunner("feed-acks");
+    live = new SegmentScheduler(ProposalPriority.LIVE, clock::nanoTime);
+    bulk = new SegmentScheduler(ProposalPriority.BULK, clock::nanoTime);
   }
 
   /** Queues a session's segments in sequence order. {@link #drain} proposes them. */
@@ -119,7 +127,7 @@ final class ProposalBatcher implements AutoCloseable {
     }
     for (ProposedEntry entry = next(); entry != null; entry = next()) {
       ProposedEntry proposed = entry;
-      long startNanos = System.nanoTime();
+      long startNanos = clock.nanoTime();
       CompletableFuture<Result> outcome;
       try {
         outcome = proposer.propose(entry.command(), entry.priority());
@@ -186,7 +194,7 @@ final class ProposalBatcher implements AutoCloseable {
       entry.parts().forEach(part -> queues.add(part.queue()));
       queues.forEach(queue -> collectNotifications(queue, notifications));
       List<SessionQueue> openSessions = queues.stream().filter(queue -> !queue.isClosed()).toList();
-      linger(scheduler(entry.priority()), openSessions, System.nanoTime() - startNanos);
+      linger(scheduler(entry.priority()), openSessions, clock.nanoTime() - startNanos);
     }
     notifications.forEach(Runnable::run);
     drain();
@@ -196,7 +204,7 @@ final class ProposalBatcher implements AutoCloseable {
       SegmentScheduler scheduler, List<SessionQueue> openSessions, long latencyNanos) {
     if (scheduler.onEntryCompleted(openSessions) && !closed) {
       long waitNanos = lingerNanos.applyAsLong(latencyNanos);
-      scheduler.lingerUntil(System.nanoTime() + waitNanos);
+      scheduler.lingerUntil(clock.nanoTime() + waitNanos);
       var unused = runner.schedule("feed-linger", Duration.ofNanos(waitNanos), this::drain);
     }
   }
@@ -243,7 +251,7 @@ final class ProposalBatcher implements AutoCloseable {
   }
 
   private boolean isWithinRetryTimeout(BatchSegment segment) {
-    return System.nanoTime() - segment.firstProposedNanos < retryTimeout.toNanos();
+    return clock.nanoTime() - segment.firstProposedNanos < retryTimeout.toNanos();
   }
 
   @GuardedBy("this") private void requeue(SessionQueue queue, BatchSegment segment) {

@@ -3,6 +3,7 @@ package bindery.feed;
 import bindery.raft.model.ProposalPriority;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentScheduler {
   private final ProposalPriority priority;
+  private final LongSupplier nanoClock;
 
   // Sessions that may have a segment to propose, in turn order.
   private final LinkedHashSet<SessionQueue> ready = new LinkedHashSet<>();
@@ -18,10 +20,12 @@ final class SegmentScheduler {
   private int inFlight;
 
   private long expectedSessions; // the next entry lingers for this many
-  private long lingerUntilNanos = System.nanoTime();
+  private long lingerUntilNanos;
 
-  SegmentScheduler(ProposalPriority priority) {
+  SegmentScheduler(ProposalPriority priority, LongSupplier nanoClock) {
     this.priority = priority;
+    this.nanoClock = nanoClock;
+    lingerUntilNanos = nanoClock.getAsLong();
   }
 
   void addWaiting(BatchSegment segment) {
@@ -64,12 +68,12 @@ final class SegmentScheduler {
   }
 
   private boolean isLingering() {
-    return ready.size() < expectedSessions && System.nanoTime() - lingerUntilNanos < 0;
+    return ready.size() < expectedSessions && nanoClock.getAsLong() - lingerUntilNanos < 0;
   }
 
   private @Nullable ProposedEntry assemble() {
     ProposedEntry.Builder entry = new ProposedEntry.Builder();
-    long now = System.nanoTime();
+    long now = nanoClock.getAsLong();
     int share = ProposalBatcher.ENTRY_BYTES_TARGET / Math.max(1, ready.size());
     boolean full = false;
     while (!full && !ready.isEmpty()) {

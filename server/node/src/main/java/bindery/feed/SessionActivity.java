@@ -40,7 +40,7 @@ final class SessionActivity {
   private final Open open;
   private final long session;
 
-  @GuardedBy("this") private final GrantCounter grants = new GrantCounter(Instant.now().getEpochSecond());
+  @GuardedBy("this") private final GrantCounter grants;
 
   @GuardedBy("this") private OptionalLong endNanos = OptionalLong.empty();
 
@@ -75,7 +75,8 @@ final class SessionActivity {
 
   @GuardedBy("this") private int permille = UNKNOWN;
 
-  SessionActivity(Open open, long session, boolean isSyncOpen, long nowNanos) {
+  SessionActivity(Open open, long session, boolean isSyncOpen, Instant now, long nowNanos) {
+    grants = new GrantCounter(now.getEpochSecond());
     this.open = open;
     this.session = session;
     this.isSyncOpen = isSyncOpen;

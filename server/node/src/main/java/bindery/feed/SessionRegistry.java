@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,18 +31,23 @@ public final class SessionRegistry {
 
   private record Registration(
       SessionActivity activity, ClientConnection client, Consumer<Status> closer) {
-    FeederConnection describe() {
-      return activity.describe(client, System.nanoTime());
+    FeederConnection describe(long nowNanos) {
+      return activity.describe(client, nowNanos);
     }
   }
 
   private record Waiter(FeederConnection connection, long seenNanos) {}
 
+  private final LongSupplier nanoClock;
   private final Map<Key, Registration> sessions = new ConcurrentHashMap<>();
 
   // The sessions that poll has removed.
   private final Map<Key, FeederConnection> closed = new ConcurrentHashMap<>();
   private final Map<Long, Waiter> waitersByInstance = new ConcurrentHashMap<>();
+
+  public SessionRegistry(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+  }
 
   void add(Open open, SessionActivity activity, ClientConnection client, Consumer<Status> closer) {
     waitersByInstance.remove(open.getInstance());
@@ -66,20 +72,20 @@ public final class SessionRegistry {
                         && other.getInstance() != waiter.getInstance())
             .count();
     if (others < WAITERS_PER_SOURCE_MAX) {
-      waitersByInstance.put(waiter.getInstance(), new Waiter(waiter, System.nanoTime()));
+      waitersByInstance.put(waiter.getInstance(), new Waiter(waiter, nanoClock.getAsLong()));
     }
   }
 
   /** Returns the open sessions, which may be fenced, and the waiting feeders. */
   public List<FeederConnection> connections() {
-    long now = System.nanoTime();
+    long now = nanoClock.getAsLong();
     waitersByInstance
         .values()
         .removeIf(waiter -> now - waiter.seenNanos() > WAITER_LIFETIME.toNanos());
     return Stream.concat(
             sessions.values().stream()
                 .filter(each -> !each.activity().hasEnded())
-                .map(Registration::describe),
+                .map(each -> each.describe(now)),
             waitersByInstance.values().stream().map(Waiter::connection))
         .toList();
   }
@@ -103,9 +109,9 @@ public final class SessionRegistry {
     if (latest == null) {
       Optional.ofNullable(closed.get(key)).ifPresent(report::addClosedConnections);
     } else if (latest.activity().hasEnded()) {
-      report.addClosedConnections(latest.describe());
+      report.addClosedConnections(latest.describe(nanoClock.getAsLong()));
     } else {
-      report.addConnections(latest.describe());
+      report.addConnections(latest.describe(nanoClock.getAsLong()));
     }
     return report.build();
   }
@@ -118,7 +124,7 @@ public final class SessionRegistry {
           SessionSnapshot snapshot = registration.activity().snapshot(nowNanos);
           snapshots.add(snapshot);
           if (snapshot.endNanos().isPresent()) {
-            closed.put(key, registration.describe());
+            closed.put(key, registration.describe(nanoClock.getAsLong()));
             sessions.remove(key, registration);
           }
         });

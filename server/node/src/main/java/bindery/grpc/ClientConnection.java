@@ -31,6 +31,11 @@ public record ClientConnection(String address, long certificateEndSeconds) {
     return KEY.get();
   }
 
+  /** Returns a context in which {@link #current} returns this connection. */
+  public Context addTo(Context parent) {
+    return parent.withValue(KEY, this);
+  }
+
   /** Makes each call's connection available to its service. */
   static final class Interceptor implements ServerInterceptor {
     @Override
@@ -44,8 +49,7 @@ public record ClientConnection(String address, long certificateEndSeconds) {
       ClientConnection connection =
           new ClientConnection(
               address, certificateEnd(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION)));
-      return Contexts.interceptCall(
-          Context.current().withValue(KEY, connection), call, headers, next);
+      return Contexts.interceptCall(connection.addTo(Context.current()), call, headers, next);
     }
 
     private static long certificateEnd(@Nullable SSLSession session) {

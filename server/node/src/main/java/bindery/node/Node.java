@@ -16,6 +16,7 @@ import bindery.admin.metrics.ScrubMetrics;
 import bindery.admin.metrics.StoreMetrics;
 import bindery.base.ProgramVersion;
 import bindery.base.ResourceCloser;
+import bindery.base.Scheduler;
 import bindery.console.AdminHttpServer;
 import bindery.console.ConsoleAccess;
 import bindery.console.MetricHistory;
@@ -111,7 +112,7 @@ public final class Node implements AutoCloseable {
   private final AtomicReference<@Nullable String> fatalError = new AtomicReference<>();
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
   private final StatusPage statusPage = new StatusPage();
-  private final SessionRegistry feederSessions = new SessionRegistry();
+  private final SessionRegistry feederSessions = new SessionRegistry(Scheduler.SYSTEM::nanoTime);
   private final IdQueryTracker idQueries = new IdQueryTracker();
   private final NodeHealth health = new NodeHealth(state::get);
   private volatile @Nullable NodeTls tls;
@@ -217,9 +218,16 @@ public final class Node implements AutoCloseable {
   }
 
   private ProblemMonitor startMonitoring(Replica replica) throws IOException {
-    ProblemMonitor problems = add(ProblemMonitor.start(replica));
+    ProblemMonitor problems = add(ProblemMonitor.start(replica, Scheduler.SYSTEM));
     health.monitor(problems);
-    add(NodeReporter.start(replica, health, feederSessions, idQueries, problems));
+    add(
+        NodeReporter.start(
+            replica,
+            health::readinessChecks,
+            feederSessions,
+            idQueries,
+            problems,
+            Scheduler.SYSTEM));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
     return problems;
@@ -297,7 +305,7 @@ public final class Node implements AutoCloseable {
         add(
             ApiServer.start(
                 config.get(NodeSettings.API_LISTEN),
-                FeedService.of(replica, feederSessions, metrics),
+                FeedService.of(replica, feederSessions, metrics, Scheduler.SYSTEM),
                 List.of(admin, watch, lookupService),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));

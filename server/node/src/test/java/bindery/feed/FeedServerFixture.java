@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.Scheduler;
 import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiServer;
 import bindery.grpc.ApiTls;
@@ -22,7 +23,7 @@ import java.util.function.Supplier;
 final class FeedServerFixture implements AutoCloseable {
   private final FeedService feed;
   private final ApiServer server;
-  private final SessionRegistry sessions = new SessionRegistry();
+  private final SessionRegistry sessions = new SessionRegistry(System::nanoTime);
   private final PrometheusRegistry metrics = new PrometheusRegistry();
 
   private FeedServerFixture(PriorityProposer proposer, FeedLimits limits, Optional<ApiTls> tls)
@@ -35,15 +36,24 @@ final class FeedServerFixture implements AutoCloseable {
         new LinkHandler(
             proposer,
             () -> CompletableFuture.failedFuture(new IllegalStateException("no barrier here")),
-            noStore);
+            noStore,
+            Scheduler.SYSTEM);
     CheckFeederHandler checks =
         new CheckFeederHandler(
             () -> CompletableFuture.completedFuture(0),
             noStore,
-            new SessionLocator(sessions, List::of));
+            new SessionLocator(sessions, List::of),
+            Scheduler.SYSTEM);
     feed =
         new FeedService(
-            proposer, links, checks, limits, new FeedMetrics(metrics), sessions, noStore);
+            proposer,
+            links,
+            checks,
+            limits,
+            new FeedMetrics(metrics),
+            sessions,
+            noStore,
+            Scheduler.SYSTEM);
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

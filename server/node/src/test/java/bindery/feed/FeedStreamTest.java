@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.FreePorts;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.feed.FakeLog.InjectedFailure;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.FeedOptions;
@@ -243,7 +244,8 @@ final class FeedStreamTest {
             Duration.ofSeconds(30),
             () -> 0,
             false,
-            item -> {});
+            item -> {},
+            Scheduler.SYSTEM);
     FeedStream stream = stream(shortTimeouts, first.address(), api().address());
     // Both logs have the same incarnation, so the feeder sees one cluster.
     putAll(stream, 1, 5);

@@ -3,6 +3,7 @@ package bindery.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.Scheduler;
 import bindery.log.v1.Command;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
@@ -61,6 +62,7 @@ final class ProposalBatcherTest {
         },
         new FeedMetrics(new PrometheusRegistry()),
         FeedLimits.DEFAULT.retryTimeout(),
+        Scheduler.SYSTEM,
         latency -> linger.toNanos());
   }
 

@@ -10,6 +10,7 @@ import bindery.v1.Item;
 import bindery.v1.Open;
 import bindery.v1.SyncProgress;
 import java.time.Duration;
+import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 final class SessionActivityTest {
@@ -19,7 +20,7 @@ final class SessionActivityTest {
       Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
 
   private static SessionActivity opened(boolean isSyncOpen) {
-    return new SessionActivity(Open.getDefaultInstance(), 7, isSyncOpen, 0);
+    return new SessionActivity(Open.getDefaultInstance(), 7, isSyncOpen, Instant.now(), 0);
   }
 
   private static Batch.Builder batch(long firstSequence) {

@@ -25,7 +25,7 @@ final class SessionLocatorTest {
             OptionalLong.empty(),
             false,
             Optional.of(report.build()));
-    return new SessionLocator(new SessionRegistry(), () -> List.of(member))
+    return new SessionLocator(new SessionRegistry(System::nanoTime), () -> List.of(member))
         .locate("kea1", Feeder.newBuilder().setName("kea-csv").setSession(7).build())
         .state();
   }

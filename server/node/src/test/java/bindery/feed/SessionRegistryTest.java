@@ -104,7 +104,7 @@ final class SessionRegistryTest {
 
   @Test
   void waitersOfOneSource_doNotHideThoseOfAnother() {
-    SessionRegistry registry = new SessionRegistry();
+    SessionRegistry registry = new SessionRegistry(System::nanoTime);
     for (int instance = 1; instance <= 1_100; instance++) {
       registry.addWaiter(
           FeederConnection.newBuilder().setSource("a").setInstance(instance).build());

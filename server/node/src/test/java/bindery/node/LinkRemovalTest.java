@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.TestSchedulers;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
@@ -58,7 +59,11 @@ final class LinkRemovalTest {
     sync =
         new KeaLinkSync(
             new KeaConfigMonitor(
-                Optional.empty(), Optional.of(file), List.of(), Map.of(), () -> nanos),
+                Optional.empty(),
+                Optional.of(file),
+                List.of(),
+                Map.of(),
+                TestSchedulers.withNanoTime(() -> nanos)),
             "kea",
             new LinkImporter(client, line -> {}),
             line -> {},

@@ -3,9 +3,9 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.Scheduler;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
-import bindery.kea.ha.state.Scheduler;
 import bindery.released.Released;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package bindery.kea.ha;
 
-import bindery.kea.ha.state.Scheduler;
+import bindery.base.SystemScheduler;
 import com.google.common.util.concurrent.MoreExecutors;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutorService;
  * Runs a simulation's events in virtual time, on the calling thread. Code that sleeps runs the
  * events that become due meanwhile, so everything else can happen during a feeder's blocking call.
  */
-final class VirtualScheduler implements Scheduler {
+final class VirtualScheduler extends SystemScheduler {
   private record Event(long millis, long order, Runnable action) {}
 
   private final Queue<Event> events =
@@ -51,7 +51,7 @@ final class VirtualScheduler implements Scheduler {
   }
 
   @Override
-  public ExecutorService newExecutor(String threadName, int threads) {
+  public ExecutorService newExecutor(String threadName, int threads, int queuedMax) {
     return MoreExecutors.newDirectExecutorService();
   }
 }

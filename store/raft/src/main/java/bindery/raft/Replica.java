@@ -52,7 +52,7 @@ import java.util.function.Supplier;
  * {@link #writeSnapshot} and {@link #close} block. Futures complete on the replica's threads, which
  * callbacks must not block.
  */
-public final class Replica implements AutoCloseable {
+public final class Replica implements ReplicatedStore, AutoCloseable {
   public static final int COMMAND_BYTES_MAX = CommandLimits.COMMAND_BYTES_MAX;
 
   public static final Duration CLOSE_TIMEOUT =
@@ -121,6 +121,7 @@ public final class Replica implements AutoCloseable {
    *
    * @throws StoreDamagedException if the store's content is known to be wrong
    */
+  @Override
   public StoreView trustedView() {
     parts.storeHealth.checkContent();
     return parts.store.view();
@@ -166,6 +167,7 @@ public final class Replica implements AutoCloseable {
    * Like {@link #propose(Command)}, with the priority that applies while the leader delays the
    * feed.
    */
+  @Override
   public CompletableFuture<Result> propose(Command command, ProposalPriority priority) {
     return parts.proposer.propose(command, priority);
   }
@@ -177,6 +179,7 @@ public final class Replica implements AutoCloseable {
    * @return fails with a {@code ProposalException} if no majority replies, or this node does not
    *     catch up, within the barrier timeout
    */
+  @Override
   public CompletableFuture<ReadPoint> barrier() {
     return parts.barriers.barrier();
   }
@@ -272,19 +275,23 @@ public final class Replica implements AutoCloseable {
   }
 
   /** Returns the store, for reading only. The replica closes it. */
+  @Override
   public BindingStore store() {
     return parts.store;
   }
 
+  @Override
   public ReplicaStatus status() {
     return ReplicaStatusCollector.collect(parts);
   }
 
   /** Sets the report that this node sends to the other members with its peer heartbeats. */
+  @Override
   public void publishReport(NodeReport report) {
     parts.progress.setReport(report);
   }
 
+  @Override
   public NodeReport publishedReport() {
     return parts.progress.report();
   }

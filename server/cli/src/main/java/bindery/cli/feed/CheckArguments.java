@@ -1,6 +1,7 @@
 package bindery.cli.feed;
 
 import bindery.base.Plural;
+import bindery.base.Scheduler;
 import bindery.command.ExitCode;
 import bindery.kea.check.FeederChecks;
 import bindery.kea.check.KeaChecker;
@@ -44,7 +45,7 @@ final class CheckArguments {
         isChecking && controlSocket.isEmpty()
             ? Optional.of(config.orElse(Path.of(DEFAULT_CONFIG)))
             : config;
-    return new KeaConfigMonitor(controlSocket, file, List.of(), environment, System::nanoTime);
+    return new KeaConfigMonitor(controlSocket, file, List.of(), environment, Scheduler.SYSTEM);
   }
 
   static Set<KeaRequirement> parseAccepted(CommandLine command, List<String> names) {

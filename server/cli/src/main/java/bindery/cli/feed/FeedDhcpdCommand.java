@@ -1,10 +1,12 @@
 package bindery.cli.feed;
 
+import bindery.base.Scheduler;
 import bindery.command.BaseCommand;
 import bindery.command.Confirmation;
 import bindery.command.Invocation;
 import bindery.dhcpd.DhcpdLeaseFileReader;
 import bindery.dhcpd.DhcpdLeaseJournal;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.logging.LogFormat;
@@ -76,11 +78,13 @@ public final class FeedDhcpdCommand extends BaseCommand {
               (options, servers, auxiliaryServers, reporter) ->
                   new LeaseFileTailer(
                       options,
-                      new DhcpdLeaseJournal(options.file(), options.pollInterval()),
+                      new DhcpdLeaseJournal(
+                          options.file(), options.pollInterval(), Scheduler.SYSTEM::nanoTime),
                       servers,
                       auxiliaryServers,
                       reporter,
-                      alive -> List.of()),
+                      alive -> List.of(),
+                      FeederEnvironment.system()),
               arguments.api(),
               command.getErr())
           .run(invocation.environment())

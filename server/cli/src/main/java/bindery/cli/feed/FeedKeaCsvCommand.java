@@ -1,6 +1,7 @@
 package bindery.cli.feed;
 
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
@@ -8,12 +9,10 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeedInput;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
-import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
-import bindery.kea.KeaTailerFactory;
-import bindery.kea.check.FindingReporter;
-import bindery.kea.check.KeaChecker;
+import bindery.kea.KeaCsvFeeder;
 import bindery.kea.check.LeaseFileChecks;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
@@ -188,36 +187,21 @@ public final class FeedKeaCsvCommand extends BaseCommand {
     CommandLine command = commandLine();
     TailerOptions tailerOptions =
         followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout());
-    KeaChecker checker =
-        new KeaChecker(
-            monitor,
-            new LeaseFileChecks(file, invocation.environment()),
-            accepted,
-            tailerOptions.positionFile().map(position -> Path.of(position + ".checks")),
-            System::nanoTime);
     if (keaConfig == null && controlSocket == null) {
       printMessage(
           "Warning: Kea's settings are not checked without --kea-config or --control-socket");
     }
     try (ServerList servers = arguments.api().serversForService();
-        FindingReporter findings =
-            new FindingReporter(checker, servers, feeder.source(), feeder.feeder())) {
+        KeaCsvFeeder keaFeeder =
+            new KeaCsvFeeder(
+                tailerOptions,
+                monitor,
+                accepted,
+                servers,
+                FeederEnvironment.of(Scheduler.SYSTEM, invocation.environment()))) {
       FileTailRunner.TailerFactory factory =
-          (options, feedServers, auxiliaryServers, reporter) -> {
-            LeaseFileTailer tailer =
-                KeaTailerFactory.create(
-                    options,
-                    monitor,
-                    controlSocket != null,
-                    feedServers,
-                    auxiliaryServers,
-                    reporter,
-                    links -> checker.reportLinkProblems(links::problems));
-            tailer.confirmFileWith(checker::isLeaseFileConfirmed);
-            findings.guardWith(tailer.guard());
-            findings.start();
-            return tailer;
-          };
+          (options, feedServers, auxiliaryServers, reporter) ->
+              keaFeeder.start(controlSocket != null, feedServers, auxiliaryServers, reporter);
       return new FileTailRunner(tailerOptions, factory, arguments.api(), command.getErr())
           .run(invocation.environment())
           .number();

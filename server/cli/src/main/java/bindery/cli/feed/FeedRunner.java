@@ -2,6 +2,7 @@ package bindery.cli.feed;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
@@ -36,7 +37,7 @@ final class FeedRunner {
   private String sweepSummary = SweepSummary.UNKNOWN;
   private volatile long revision; // of the last acknowledgement
   private final RejectedLines rejected = new RejectedLines();
-  private final FeedTracker tally = new FeedTracker(System::nanoTime, rejected, rejected::warn);
+  private final FeedTracker tally = new FeedTracker(Scheduler.SYSTEM, rejected, rejected::warn);
   private final long startNanos = System.nanoTime();
 
   private enum SyncPhase {

@@ -3,6 +3,7 @@ package bindery.cli.feed;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
 import bindery.base.Plural;
+import bindery.base.Scheduler;
 import bindery.feeder.SweepCount;
 import bindery.v1.JobStatus;
 import java.time.Duration;
@@ -25,7 +26,9 @@ final class SweepSummary {
 
   /** Returns the summary of the resync that ended at this revision. */
   String await(long revision) throws InterruptedException {
-    return SweepCount.await(admin, source, revision, TIMEOUT).map(this::format).orElse(UNKNOWN);
+    return SweepCount.await(admin, source, revision, TIMEOUT, Scheduler.SYSTEM)
+        .map(this::format)
+        .orElse(UNKNOWN);
   }
 
   private String format(JobStatus sweep) {

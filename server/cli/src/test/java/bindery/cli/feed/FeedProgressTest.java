@@ -3,6 +3,7 @@ package bindery.cli.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.Scheduler;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedInput;
@@ -34,7 +35,7 @@ final class FeedProgressTest {
   }
 
   private static FeedTracker tally() {
-    return new FeedTracker(System::nanoTime, new RejectedLines(), (lines, message) -> {});
+    return new FeedTracker(Scheduler.SYSTEM, new RejectedLines(), (lines, message) -> {});
   }
 
   @Test

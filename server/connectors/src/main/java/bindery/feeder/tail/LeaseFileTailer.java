@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feeder.AckListener;
 import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedEntry.LineRange;
@@ -12,6 +13,7 @@ import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SessionErrors;
@@ -24,13 +26,11 @@ import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,26 +47,24 @@ public final class LeaseFileTailer {
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
+  private final Scheduler scheduler;
   private final TailerOptions options;
   private final LeaseJournal journal;
   private final List<BackgroundTask> backgroundTasks;
 
   private final Consumer<String> reporter;
-  private final TailerState state = new TailerState(System::nanoTime);
-  private final LineLimit rejectWarnings =
-      new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
-  private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(10), System::nanoTime);
-  private final FailedRowTracker failedRows = new FailedRowTracker(System::nanoTime);
-  private final FeedTracker tracker =
-      new FeedTracker(System::nanoTime, this::onRejected, this::warn);
+  private final TailerState state;
+  private final LineLimit rejectWarnings;
+  private final LineLimit rowWarnings;
+  private final FailedRowTracker failedRows;
+  private final FeedTracker tracker;
   private final Optional<PositionFile> positionFile;
   private final TailerProgressReporter progress;
   private final CoverageSupport coverage;
   private final FeederNameGuard guard;
   private final FeederLifecycle lifecycle;
   private final SourceWatcher watcher;
-  private final LineLimit importWarnings =
-      new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
+  private final LineLimit importWarnings;
 
   private volatile BooleanSupplier isFileConfirmed = () -> false;
 
@@ -115,33 +113,38 @@ public final class LeaseFileTailer {
       ServerList servers,
       ServerList adminServers,
       Consumer<String> reporter,
-      Function<Runnable, List<BackgroundTask>> backgroundTasks) {
+      Function<Runnable, List<BackgroundTask>> backgroundTasks,
+      FeederEnvironment environment) {
     this.options = options;
     this.journal = journal;
-
     this.reporter = reporter;
+    scheduler = environment.scheduler();
+    state = new TailerState(scheduler);
+    rejectWarnings = new LineLimit(10, Duration.ofMinutes(1), scheduler::nanoTime);
+    rowWarnings = new LineLimit(10, Duration.ofMinutes(10), scheduler::nanoTime);
+    failedRows = new FailedRowTracker(scheduler::nanoTime);
+    tracker = new FeedTracker(scheduler, this::onRejected, this::warn);
+    importWarnings = new LineLimit(1, Duration.ofMinutes(10), scheduler::nanoTime);
     this.backgroundTasks = List.copyOf(backgroundTasks.apply(state::requestHeartbeat));
     positionFile =
         options.positionFile().map(file -> new PositionFile(file, options.positionOwner()));
     AdminClient admin = new AdminClient(adminServers, options.callTimeout());
     coverage = new CoverageSupport(admin);
-    progress = new TailerProgressReporter(tracker, state, admin, reporter, System::nanoTime);
+    progress = new TailerProgressReporter(tracker, state, admin, reporter, scheduler::nanoTime);
     FeederChecker checker = FeederChecker.of(adminServers, options.callTimeout());
     guard =
         new FeederNameGuard(
-            checker,
-            options.source(),
-            options.feeder(),
-            FeederNameGuard.installationOf(options.file()),
-            System::nanoTime);
+            checker, options.source(), options.feeder(), options.file(), environment);
     lifecycle =
         new FeederLifecycle(
-            servers, FeedOptions.DEFAULT.withSourceClock(System::currentTimeMillis), guard);
+            servers,
+            FeedOptions.DEFAULT.withScheduler(scheduler).withSourceClock(scheduler::millis),
+            guard);
     watcher =
         new SourceWatcher(
             checker,
             lifecycle,
-            InstantSource.system(),
+            scheduler,
             this::undoImport,
             ids -> this.backgroundTasks.forEach(task -> task.onLinksChanged(ids)));
   }
@@ -199,23 +202,11 @@ public final class LeaseFileTailer {
    * @throws InterruptedException if interrupted other than by {@link #stop}
    */
   public void run() throws IOException, ApiException, InterruptedException {
-    run(System::currentTimeMillis, System::nanoTime);
-  }
-
-  /**
-   * Like {@link #run()}, with other clocks.
-   *
-   * @param clock the time that epochs come from, in milliseconds since 1970
-   * @param nanoTime decides when an idle tailer reports the server's clock; like {@link
-   *     System#nanoTime}, and with the same origin
-   */
-  public void run(LongSupplier clock, LongSupplier nanoTime)
-      throws IOException, ApiException, InterruptedException {
     checkDirectories();
     journal.check();
     // Each task can block on the cluster, the server or the file, so each has a thread.
     try (BackgroundRunner runner =
-        new BackgroundRunner(
+        scheduler.newRunner(
             "follow-aside", 3 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
       runner.repeat(
           "feed-progress",
@@ -230,10 +221,7 @@ public final class LeaseFileTailer {
       }
       runner.repeatAfterReturnedDelay("source-changes", RETRY_DELAY, watcher::poll);
       Optional<SavedPosition> saved = loadPosition();
-      lifecycle.run(
-          new Sessions(saved, nanoTime),
-          saved.stream().mapToLong(SavedPosition::epoch).findAny(),
-          clock);
+      lifecycle.run(new Sessions(saved), saved.stream().mapToLong(SavedPosition::epoch).findAny());
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
         throw e;
@@ -350,7 +338,7 @@ public final class LeaseFileTailer {
     private final TailerSession.Context context;
     private Optional<Instant> missingSince = Optional.empty();
 
-    Sessions(Optional<SavedPosition> saved, LongSupplier nanoTime) {
+    Sessions(Optional<SavedPosition> saved) {
       this.saved = saved;
       boolean probesServer = backgroundTasks.stream().anyMatch(BackgroundTask::requestsHeartbeats);
       context =
@@ -363,7 +351,7 @@ public final class LeaseFileTailer {
               coverage,
               positionFile,
               reporter,
-              nanoTime,
+              scheduler,
               () -> !probesServer && watcher.areHeartbeatsExpected());
     }
 

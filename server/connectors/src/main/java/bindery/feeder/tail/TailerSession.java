@@ -1,6 +1,7 @@
 package bindery.feeder.tail;
 
 import bindery.apiclient.ApiException;
+import bindery.base.Scheduler;
 import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
@@ -19,11 +20,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,12 +55,12 @@ final class TailerSession {
   private final TailerState state;
   private final Consumer<String> reporter;
   private final Optional<PositionFile> positionFile;
-  private final LongSupplier nanoTime;
-  private final LineLimit rowWarnings = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
-  private final LineLimit missingWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
-  private final LineLimit unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
-  private final LineLimit saveWarnings = new LineLimit(1, WARNING_INTERVAL, System::nanoTime);
-  private final TailerDelay delay = new TailerDelay(InstantSource.system(), System::nanoTime);
+  private final Scheduler scheduler;
+  private final LineLimit rowWarnings;
+  private final LineLimit missingWarnings;
+  private final LineLimit unfinishedWarnings;
+  private final LineLimit saveWarnings;
+  private final TailerDelay delay;
 
   private final TailerCoverage coverage;
   private LeaseJournal.@Nullable Tail tail;
@@ -74,7 +73,7 @@ final class TailerSession {
   private long rejectedBefore;
   private long unfinishedBytes; // at the end of the file, when a resync last reached it
   private Duration resyncDelay = Duration.ZERO; // before the next resync
-  private long savedNanos = System.nanoTime() - SAVE_INTERVAL_NANOS;
+  private long savedNanos;
   private AckedProgress saved = AckedProgress.NONE;
   private boolean isSavedClean;
   private long savedSession;
@@ -108,7 +107,7 @@ final class TailerSession {
       CoverageSupport coverage,
       Optional<PositionFile> positionFile,
       Consumer<String> reporter,
-      LongSupplier nanoTime,
+      Scheduler scheduler,
       BooleanSupplier confirmsWithHeartbeats) {}
 
   TailerSession(Context context, FeedStream stream) {
@@ -119,10 +118,15 @@ final class TailerSession {
     state = context.state();
     positionFile = context.positionFile();
     reporter = context.reporter();
-    nanoTime = context.nanoTime();
+    scheduler = context.scheduler();
+    rowWarnings = new LineLimit(10, Duration.ofMinutes(1), scheduler::nanoTime);
+    missingWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
+    unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
+    saveWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
+    delay = new TailerDelay(scheduler, scheduler::nanoTime);
+    savedNanos = scheduler.nanoTime() - SAVE_INTERVAL_NANOS;
     writer = new FeedEntryWriter(stream, tracker);
-    coverage =
-        new TailerCoverage(context.coverage(), InstantSource.system(), options.pollInterval());
+    coverage = new TailerCoverage(context.coverage(), scheduler, options.pollInterval());
     this.stream = stream;
     confirmsWithHeartbeats = context.confirmsWithHeartbeats();
   }
@@ -314,7 +318,7 @@ final class TailerSession {
     Optional<Item> due = Optional.empty();
     if (options.isAuthoritative() && isSwept && tracker.counts().rejected() == rejectedBefore) {
       due = coverage.takeDue();
-    } else if (!hasSentHeartbeat && stream.isClockSampleDue(nanoTime.getAsLong())) {
+    } else if (!hasSentHeartbeat && stream.isClockSampleDue(scheduler.nanoTime())) {
       // Heartbeats carry the clock too, and would stop confirming history after this item.
       due = coverage.takeEmptyDue();
     }
@@ -467,7 +471,7 @@ final class TailerSession {
 
   private void saveIfDue() {
     // After a restart, a session that was not saved would look like another program's.
-    if (System.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS
+    if (scheduler.nanoTime() - savedNanos >= SAVE_INTERVAL_NANOS
         || stream.opened().getSession() != attemptedSession) {
       save();
     }
@@ -492,7 +496,7 @@ final class TailerSession {
         && session == savedSession) {
       return;
     }
-    savedNanos = System.nanoTime();
+    savedNanos = scheduler.nanoTime();
     try {
       positionFile
           .get()
@@ -521,8 +525,8 @@ final class TailerSession {
 
   // Gives items in flight a few seconds to be acknowledged.
   private void drainAndSave() throws ApiException, InterruptedException {
-    long deadline = System.nanoTime() + DRAIN_TIMEOUT.toNanos();
-    while (!tracker.isIdle() && System.nanoTime() - deadline < 0) {
+    long deadline = scheduler.nanoTime() + DRAIN_TIMEOUT.toNanos();
+    while (!tracker.isIdle() && scheduler.nanoTime() - deadline < 0) {
       var unused = writer.sendFollowUps();
       tracker.awaitProgress(options.pollInterval().toMillis());
     }

@@ -1,25 +1,25 @@
 package bindery.feeder.tail;
 
+import bindery.base.Scheduler;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.OptionalDouble;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Holds the stop signal, flags and counters that a tailer's threads share. Thread-safe. */
 final class TailerState {
-  private final CountDownLatch stopping = new CountDownLatch(1);
+
   private final AtomicBoolean heartbeatRequested = new AtomicBoolean();
   private final AtomicBoolean resyncRequested = new AtomicBoolean();
   private final AtomicLong gaps = new AtomicLong();
   private final AtomicLong resyncs = new AtomicLong();
   private final AtomicLong unreadBytes = new AtomicLong();
   private final AtomicBoolean caughtUp = new AtomicBoolean();
-  private final LongSupplier nanoClock;
+  private final Scheduler scheduler;
+  private volatile boolean isStopping;
   private volatile @Nullable ResyncStart resync;
 
   // the thread that is waiting for a server; safe to interrupt
@@ -29,24 +29,34 @@ final class TailerState {
 
   @GuardedBy("this") private boolean isPreparing;
 
-  TailerState(LongSupplier nanoClock) {
-    this.nanoClock = nanoClock;
+  TailerState(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
   /** Requests a stop, and interrupts a thread that is waiting for a server. */
   synchronized void stop() {
-    stopping.countDown();
+    isStopping = true;
+    scheduler.signalAll(this);
     if (waitingThread != null) {
       waitingThread.interrupt();
     }
   }
 
   boolean isStopping() {
-    return stopping.getCount() == 0;
+    return isStopping;
   }
 
-  void sleep(Duration time) throws InterruptedException {
-    var unused = stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);
+  /** Sleeps for this time, or until a stop is requested. */
+  synchronized void sleep(Duration time) throws InterruptedException {
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    long deadline = scheduler.nanoTime() + time.toNanos();
+    for (long left = time.toNanos();
+        left > 0 && !isStopping;
+        left = deadline - scheduler.nanoTime()) {
+      scheduler.await(this, Math.max(1, TimeUnit.NANOSECONDS.toMillis(left)));
+    }
   }
 
   /** Marks the calling thread as waiting for a server; throws if a stop was requested. */
@@ -55,7 +65,7 @@ final class TailerState {
       throw new InterruptedException("the feeder is stopping");
     }
     waitingThread = Thread.currentThread();
-    waitingSinceNanos = nanoClock.getAsLong();
+    waitingSinceNanos = scheduler.nanoTime();
   }
 
   /** Like {@link #beginWaiting}, for a task that precedes the feed, such as the import of links. */
@@ -77,7 +87,7 @@ final class TailerState {
   synchronized long waitingSeconds() {
     return waitingThread == null
         ? 0
-        : TimeUnit.NANOSECONDS.toSeconds(nanoClock.getAsLong() - waitingSinceNanos);
+        : TimeUnit.NANOSECONDS.toSeconds(scheduler.nanoTime() - waitingSinceNanos);
   }
 
   void requestHeartbeat() {

@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feeder.FeederNameGuard;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
@@ -22,9 +23,9 @@ public final class FindingReporter implements AutoCloseable {
   private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
-  private final BackgroundRunner runner =
-      new BackgroundRunner("kea-checks", FindingReporter::logFailure);
-  private final LineLimit warnings = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
+  private final BackgroundRunner runner;
+  private final LineLimit warnings;
+  private final Scheduler scheduler;
   private final KeaChecker checker;
   private final SourceClient cluster;
   private final String source;
@@ -34,14 +35,19 @@ public final class FindingReporter implements AutoCloseable {
   private List<Finding> findings = List.of();
   private Consumer<List<Finding>> changeListener = unused -> {};
   private BooleanSupplier mayReport = () -> true;
-  private long dueNanos = System.nanoTime();
+  private long dueNanos;
 
   /** Creates a reporter without starting it. The caller closes the servers. */
-  public FindingReporter(KeaChecker checker, ServerList servers, String source, String feeder) {
+  public FindingReporter(
+      KeaChecker checker, ServerList servers, String source, String feeder, Scheduler scheduler) {
     this.checker = checker;
     cluster = new SourceClient(servers, CALL_TIMEOUT);
     this.source = source;
     this.feeder = feeder;
+    this.scheduler = scheduler;
+    runner = scheduler.newRunner("kea-checks", 1, FindingReporter::logFailure);
+    warnings = new LineLimit(1, Duration.ofHours(1), scheduler::nanoTime);
+    dueNanos = scheduler.nanoTime();
   }
 
   /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
@@ -64,9 +70,9 @@ public final class FindingReporter implements AutoCloseable {
       logChanges(next);
       changeListener.accept(next);
       findings = next;
-      dueNanos = System.nanoTime();
+      dueNanos = scheduler.nanoTime();
     }
-    if (System.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
+    if (scheduler.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
       report();
     }
   }
@@ -95,7 +101,7 @@ public final class FindingReporter implements AutoCloseable {
         warnNotReported(String.valueOf(e.getMessage()));
       }
     }
-    dueNanos = System.nanoTime() + REPEAT_INTERVAL.toNanos();
+    dueNanos = scheduler.nanoTime() + REPEAT_INTERVAL.toNanos();
   }
 
   private void warnNotReported(String reason) {

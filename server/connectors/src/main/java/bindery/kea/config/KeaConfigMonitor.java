@@ -1,5 +1,6 @@
 package bindery.kea.config;
 
+import bindery.base.Scheduler;
 import bindery.kea.lease.RelayVariables;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
@@ -9,7 +10,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +42,8 @@ public final class KeaConfigMonitor {
   private final Optional<KeaConfigFile> file;
   private final List<KeaEndpoint> listeners;
   private final InstalledKea installed;
-  private final UnknownSubnetDetector unknownSubnets = new UnknownSubnetDetector();
+  private final UnknownSubnetDetector unknownSubnets;
+  private final InstantSource clock;
   private final ConfigFetcher fetcher;
   private final Cooldown nextStatus;
   private final Cooldown reloadExpected;
@@ -75,7 +77,10 @@ public final class KeaConfigMonitor {
       Optional<Path> configFile,
       List<? extends KeaEndpoint> listeners,
       Map<String, String> environment,
-      LongSupplier nanoClock) {
+      Scheduler scheduler) {
+    LongSupplier nanoClock = scheduler::nanoTime;
+    clock = scheduler;
+    unknownSubnets = new UnknownSubnetDetector(scheduler);
     givenSocket = controlSocket;
     filePath = configFile;
     file = configFile.map(path -> new KeaConfigFile(path, nanoClock));
@@ -314,7 +319,7 @@ public final class KeaConfigMonitor {
     try {
       for (KeaEndpoint kea : listeners) {
         long ageSeconds = kea.execute("status-get").at("/arguments/reload").asLong(Long.MAX_VALUE);
-        if (ageSeconds > Instant.now().getEpochSecond() - unixMillis / 1_000) {
+        if (ageSeconds > clock.instant().getEpochSecond() - unixMillis / 1_000) {
           return false;
         }
       }

@@ -1,6 +1,6 @@
 package bindery.kea.config;
 
-import java.time.Instant;
+import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Set;
@@ -12,14 +12,19 @@ import java.util.Set;
 final class UnknownSubnetDetector {
   private static final int SUBNETS_MAX = 10_000;
 
+  private final InstantSource clock;
   private final Set<Long> reported = new HashSet<>();
   private final Set<Long> pending = new HashSet<>();
   private long[] knownIds = {};
   private long sinceSecond = Long.MAX_VALUE;
 
+  UnknownSubnetDetector(InstantSource clock) {
+    this.clock = clock;
+  }
+
   /** Older leases do not count from now on: their subnets may have been removed. */
   synchronized void beforeFetch() {
-    sinceSecond = Instant.now().getEpochSecond();
+    sinceSecond = clock.instant().getEpochSecond();
     if (reported.size() >= SUBNETS_MAX) {
       reported.clear();
     }

@@ -9,15 +9,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /** Opens a Kea memfile lease file and its cleanup files for tailing. */
 public final class KeaLeaseJournal implements LeaseJournal {
   private final Path file;
   private final Duration pollInterval;
+  private final LongSupplier nanoClock;
   private final Supplier<RelayVariables> variables;
 
-  public KeaLeaseJournal(Path file, Duration pollInterval, Supplier<RelayVariables> variables) {
+  public KeaLeaseJournal(
+      Path file,
+      Duration pollInterval,
+      Supplier<RelayVariables> variables,
+      LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.file = file;
     this.pollInterval = pollInterval;
     this.variables = variables;
@@ -49,11 +56,11 @@ public final class KeaLeaseJournal implements LeaseJournal {
 
   @Override
   public Tail open() throws IOException {
-    return KeaLeaseTail.open(file, pollInterval, variables, System::nanoTime);
+    return KeaLeaseTail.open(file, pollInterval, variables, nanoClock);
   }
 
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
-    return KeaLeaseTail.resume(file, position, pollInterval, variables, System::nanoTime);
+    return KeaLeaseTail.resume(file, position, pollInterval, variables, nanoClock);
   }
 }

@@ -25,10 +25,11 @@ public final class HaCheckFactory {
                 () -> HaMetrics.leaseUpdates(connector.metrics())),
             options.accepted(),
             Optional.of(options.stateDirectory().resolve("checks")),
-            System::nanoTime);
+            connector.scheduler()::nanoTime);
     checker.reportLinkProblems(connector.links()::problems);
     FindingReporter reporter =
-        new FindingReporter(checker, servers, options.source(), options.feeder());
+        new FindingReporter(
+            checker, servers, options.source(), options.feeder(), connector.scheduler());
     reporter.onChange(connector::onFindings);
     reporter.guardWith(connector.guard());
     return reporter;

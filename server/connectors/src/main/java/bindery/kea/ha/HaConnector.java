@@ -5,38 +5,33 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
 import bindery.feeder.SweepCount;
-import bindery.http.HostHeaderCheck;
 import bindery.http.HttpListener;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.ha.feed.HaFeed;
-import bindery.kea.ha.listener.HaCommandHandler;
-import bindery.kea.ha.listener.HaEndpoint;
-import bindery.kea.ha.listener.HaHttpHandler;
+import bindery.kea.ha.listener.HaListener;
 import bindery.kea.ha.listener.HaPages;
-import bindery.kea.ha.listener.KeaRequestFilter;
-import bindery.kea.ha.listener.KeaRequestValidator;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.reconcile.HaMaintenanceLoop;
 import bindery.kea.ha.reconcile.ReconciliationReporter;
-import bindery.kea.ha.server.KeaHaClient;
+import bindery.kea.ha.server.KeaClient;
 import bindery.kea.ha.state.AsyncFileWriter;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.ha.state.HaMetrics;
-import bindery.kea.ha.state.Scheduler;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import bindery.kea.link.KeaLinkSync;
 import bindery.kea.link.LinkImporter;
-import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import bindery.v1.JobStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -75,11 +70,12 @@ public final class HaConnector implements AutoCloseable {
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
   private static final int QUEUED_BYTES_MAX = 24 << 20;
 
+  private final Scheduler scheduler;
   private final HaFeed feed;
   private final FeederNameGuard guard;
   private final HaMaintenanceLoop maintenanceLoop;
   private final LinkSyncThread linkSync;
-  private final HaEndpoint endpoint;
+  private final HaListener endpoint;
   private final PrometheusRegistry registry;
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
@@ -88,15 +84,17 @@ public final class HaConnector implements AutoCloseable {
   @GuardedBy("this") private boolean isClosed;
 
   private HaConnector(
+      Scheduler scheduler,
       HaFeed feed,
       FeederNameGuard guard,
       HaMaintenanceLoop maintenanceLoop,
       LinkSyncThread linkSync,
-      HaEndpoint endpoint,
+      HaListener endpoint,
       PrometheusRegistry registry,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
       ReconciliationReporter reporter) {
+    this.scheduler = scheduler;
     this.feed = feed;
     this.guard = guard;
     this.maintenanceLoop = maintenanceLoop;
@@ -123,44 +121,51 @@ public final class HaConnector implements AutoCloseable {
       ServerList adminServers,
       Consumer<ApiException> onFatalError)
       throws IOException {
-    return start(options, TrackingLimits.DEFAULT, servers, adminServers, onFatalError);
+    return start(
+        options,
+        TrackingLimits.DEFAULT,
+        new HttpTransport(options),
+        FeederEnvironment.system(),
+        servers,
+        adminServers,
+        onFatalError);
   }
 
-  static HaConnector start(
+  /** Starts a connector with other limits, or in a simulation. */
+  public static HaConnector start(
       HaOptions options,
       TrackingLimits limits,
+      HaTransport transport,
+      FeederEnvironment environment,
       ServerList servers,
       ServerList adminServers,
       Consumer<ApiException> onFatalError)
       throws IOException {
     PrometheusRegistry registry = new PrometheusRegistry();
-    List<KeaHaClient> keaClients =
-        options.keaUrls().stream().map(uri -> new KeaHaClient(uri, options.security())).toList();
+    Scheduler scheduler = environment.scheduler();
+    List<KeaClient> keaClients = options.keaUrls().stream().map(transport::clientFor).toList();
     KeaConfigMonitor config =
         new KeaConfigMonitor(
             options.controlSocket(),
             options.configuration(),
             keaClients,
-            System.getenv(),
-            System::nanoTime);
-    HaContext context = HaContext.open(options, registry, Scheduler.SYSTEM, config::relayVariables);
+            environment.variables(),
+            scheduler);
+    HaContext context = HaContext.open(options, registry, scheduler, config::relayVariables);
     HaMetrics metrics = context.metrics();
     GapTracker gaps = context.gaps();
     CommitWaitPolicy commitWait = context.commitWait();
-    KeaLinkSync links = createLinkSync(options, config, adminServers);
+    KeaLinkSync links = createLinkSync(options, config, adminServers, scheduler);
     links.onBackupAck(commitWait::update);
     FeederChecker checker = FeederChecker.of(adminServers, CALL_TIMEOUT);
     FeederNameGuard guard =
         new FeederNameGuard(
-            checker,
-            options.source(),
-            options.feeder(),
-            FeederNameGuard.installationOf(options.stateDirectory()),
-            System::nanoTime);
+            checker, options.source(), options.feeder(), options.stateDirectory(), environment);
     links.guardWith(guard);
 
     FeedOptions feedOptions =
         FeedOptions.DEFAULT
+            .withScheduler(scheduler)
             .withItemListener(config::onItem)
             .withSourceClock(context.keaClock()::knownMillis)
             .withWindow(limits.queued(), QUEUED_BYTES_MAX)
@@ -170,7 +175,7 @@ public final class HaConnector implements AutoCloseable {
         new SourceWatcher(
             checker,
             lifecycle,
-            context.scheduler(),
+            scheduler,
             newestGrant -> {
               // Unlike a request, a gap keeps the pauses between reconciliations, which protect
               // Kea.
@@ -178,17 +183,9 @@ public final class HaConnector implements AutoCloseable {
               return true; // Kea itself has the newest leases
             },
             links::onLinksChanged);
-    LinkSyncThread linkSync = new LinkSyncThread(links, watcher);
+    LinkSyncThread linkSync = new LinkSyncThread(links, watcher, scheduler);
     HaFeed feed =
-        new HaFeed(
-            servers,
-            options,
-            lifecycle,
-            gaps,
-            context.arrivalDelay(),
-            commitWait,
-            linkSync::requestReimport,
-            onFatalError);
+        new HaFeed(servers, options, lifecycle, context, linkSync::requestReimport, onFatalError);
     metrics.registerLag(feed::lagMillis);
     AdminClient admin = new AdminClient(adminServers, CALL_TIMEOUT);
     ReconciliationReporter reporter =
@@ -198,21 +195,19 @@ public final class HaConnector implements AutoCloseable {
                 guard.isGuest()
                     ? Optional.of(JobStatus.getDefaultInstance()) // a guest has no sweep
                     : SweepCount.await(
-                        admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT));
+                        admin, options.source(), feed.revision(), SWEEP_COUNT_TIMEOUT, scheduler),
+            scheduler);
     HaEngine engine =
         HaEngine.create(
             options, limits, context, keaClients, feed, admin, reporter::report, linkSync::isDone);
     HaMaintenanceLoop maintenanceLoop = engine.loop();
     feed.start();
-    HaEndpoint endpoint;
+    HaListener endpoint;
     try {
       feed.awaitOpen();
       endpoint =
-          listen(
-              options,
-              engine.commands(),
-              new HaPages(registry, maintenanceLoop, reporter, gaps),
-              gaps);
+          transport.listen(
+              engine.commands(), new HaPages(registry, maintenanceLoop, reporter, gaps), context);
     } catch (IOException | RuntimeException e) {
       feed.close();
       gaps.close();
@@ -228,6 +223,7 @@ public final class HaConnector implements AutoCloseable {
     maintenanceLoop.start();
     linkSync.start();
     return new HaConnector(
+        scheduler,
         feed,
         guard,
         maintenanceLoop,
@@ -239,6 +235,10 @@ public final class HaConnector implements AutoCloseable {
         reporter);
   }
 
+  Scheduler scheduler() {
+    return scheduler;
+  }
+
   FeederNameGuard guard() {
     return guard;
   }
@@ -247,25 +247,8 @@ public final class HaConnector implements AutoCloseable {
     return linkSync.linkSync();
   }
 
-  private static HaEndpoint listen(
-      HaOptions options, HaCommandHandler commands, HaPages pages, GapTracker gaps)
-      throws IOException {
-    LineLimit refusalLogLimit = new LineLimit(10, Duration.ofMinutes(1), System::nanoTime);
-    KeaRequestValidator validator =
-        new KeaRequestValidator(HostHeaderCheck.forListener(options.listen()));
-    return HaEndpoint.start(
-        options.listen(),
-        options.security().serverTls(),
-        () ->
-            new HaEndpoint.Handlers(
-                new KeaRequestFilter(
-                    validator, options.security().requiredCredentials(), refusalLogLimit, gaps),
-                new HaHttpHandler(commands, pages::find, refusalLogLimit, gaps)),
-        gaps);
-  }
-
   private static KeaLinkSync createLinkSync(
-      HaOptions options, KeaConfigMonitor config, ServerList adminServers) {
+      HaOptions options, KeaConfigMonitor config, ServerList adminServers, Scheduler scheduler) {
     return new KeaLinkSync(
         config,
         options.source(),
@@ -277,7 +260,7 @@ public final class HaConnector implements AutoCloseable {
                         + " cluster)",
                     change)),
         line -> LOG.info("event=kea_links {}", line),
-        System::nanoTime);
+        scheduler::nanoTime);
   }
 
   /** Reconciles every minute while a check of Kea shows that updates do not arrive. */

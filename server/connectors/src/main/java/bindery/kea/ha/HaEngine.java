@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.apiclient.StatusReader;
+import bindery.base.Scheduler;
 import bindery.feeder.CoverageSupport;
 import bindery.feeder.HeartbeatInterval;
 import bindery.kea.ha.feed.ClusterFeed;
@@ -21,7 +22,6 @@ import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
-import bindery.kea.ha.state.Scheduler;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import java.util.List;
 import java.util.function.BooleanSupplier;

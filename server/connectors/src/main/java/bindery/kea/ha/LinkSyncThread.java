@@ -1,6 +1,7 @@
 package bindery.kea.ha;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feeder.SourceWatcher;
 import bindery.kea.link.KeaLinkSync;
 import java.time.Duration;
@@ -16,8 +17,7 @@ final class LinkSyncThread implements AutoCloseable {
 
   private final KeaLinkSync linkSync;
   private final SourceWatcher watcher;
-  private final BackgroundRunner runner =
-      new BackgroundRunner("kea-links", LinkSyncThread::logFailure);
+  private final BackgroundRunner runner;
 
   // An import serves only the requests from before its start. The first import counts as one.
   private final AtomicLong requests = new AtomicLong(1);
@@ -27,9 +27,10 @@ final class LinkSyncThread implements AutoCloseable {
   private boolean hasPolled;
   private boolean needsRetry;
 
-  LinkSyncThread(KeaLinkSync linkSync, SourceWatcher watcher) {
+  LinkSyncThread(KeaLinkSync linkSync, SourceWatcher watcher, Scheduler scheduler) {
     this.watcher = watcher;
     this.linkSync = linkSync;
+    runner = scheduler.newRunner("kea-links", 1, LinkSyncThread::logFailure);
   }
 
   void start() {

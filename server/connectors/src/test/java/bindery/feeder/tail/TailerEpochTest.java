@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.TestSchedulers;
 import bindery.dhcpd.DhcpdLeaseJournal;
+import bindery.feeder.FeederEnvironment;
 import bindery.kea.FakeCluster;
 import io.grpc.Status;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,15 +42,19 @@ final class TailerEpochTest {
         new LeaseFileTailer(
             new TailerOptions(
                 "one", "dhcpd", file, true, poll, Optional.empty(), Duration.ofSeconds(10)),
-            new DhcpdLeaseJournal(file, poll),
+            new DhcpdLeaseJournal(file, poll, System::nanoTime),
             servers,
             servers,
             line -> {},
-            heartbeat -> List.of());
+            heartbeat -> List.of(),
+            FeederEnvironment.of(
+                TestSchedulers.withClocks(
+                    () -> System.currentTimeMillis() - behindMillis.get(), System::nanoTime),
+                Map.of()));
     run =
         new FutureTask<>(
             () -> {
-              tailer.run(() -> System.currentTimeMillis() - behindMillis.get(), System::nanoTime);
+              tailer.run();
               return true;
             });
   }

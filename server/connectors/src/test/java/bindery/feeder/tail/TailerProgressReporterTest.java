@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
+import bindery.base.TestSchedulers;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.EntryLocation;
@@ -19,8 +20,9 @@ import org.junit.jupiter.api.Test;
 final class TailerProgressReporterTest {
   private final AtomicLong nanos = new AtomicLong();
   private final FeedTracker tracker =
-      new FeedTracker(nanos::get, (lines, lease, why) -> {}, (lines, why) -> {});
-  private final TailerState state = new TailerState(nanos::get);
+      new FeedTracker(
+          TestSchedulers.withNanoTime(nanos::get), (lines, lease, why) -> {}, (lines, why) -> {});
+  private final TailerState state = new TailerState(TestSchedulers.withNanoTime(nanos::get));
   private final List<String> reports = new ArrayList<>();
 
   @Test

@@ -2,6 +2,7 @@ package bindery.kea.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.TestSchedulers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.ha.options.CertificateFiles;
 import bindery.v1.Finding;
@@ -163,7 +164,12 @@ final class HaTlsChecksTest {
     Path file = directory.resolve("kea.conf");
     Files.writeString(file, config.replace('\'', '"').replace("DIR", directory.toString()));
     KeaConfigMonitor monitor =
-        new KeaConfigMonitor(Optional.empty(), Optional.of(file), List.of(), Map.of(), () -> 0);
+        new KeaConfigMonitor(
+            Optional.empty(),
+            Optional.of(file),
+            List.of(),
+            Map.of(),
+            TestSchedulers.withNanoTime(() -> 0));
     return KeaChecker.checkOnce(monitor.poll(), checks, Set.of());
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
+import bindery.base.TestSchedulers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
 import bindery.v1.Finding;
@@ -71,7 +72,11 @@ final class KeaCheckerTest {
   private KeaChecker checker(FeederChecks checks, KeaRequirement... accepted) {
     return new KeaChecker(
         new KeaConfigMonitor(
-            Optional.empty(), Optional.of(config), List.of(), environment, () -> 0),
+            Optional.empty(),
+            Optional.of(config),
+            List.of(),
+            environment,
+            TestSchedulers.withNanoTime(() -> 0)),
         checks,
         Set.of(accepted),
         Optional.of(directory.resolve(checks.getClass().getSimpleName())),

@@ -3,6 +3,7 @@ package bindery.kea.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.base.TestSchedulers;
 import bindery.kea.check.KeaChecker;
 import bindery.kea.check.LeaseFileChecks;
 import bindery.v1.Exchange;
@@ -61,7 +62,7 @@ final class KeaConfigMonitorTest {
         Optional.of(file),
         List.of(),
         Map.of("KEA_CONTROL_SOCKET_DIR", directory.toString()),
-        () -> nanos);
+        TestSchedulers.withNanoTime(() -> nanos));
   }
 
   private KeaChecker checker(KeaConfigMonitor source) {

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.feeder.FeederEnvironment;
 import bindery.kea.FakeCluster;
 import bindery.kea.check.FeederTlsFiles;
 import bindery.kea.ha.options.BasicAuthCredentials;
@@ -85,7 +86,15 @@ public final class HaConnectorFixture implements AutoCloseable {
 
   private void connect(HaOptions options, TrackingLimits limits) throws IOException {
     disconnect();
-    started = HaConnector.start(options, limits, servers, adminServers, fatalError::complete);
+    started =
+        HaConnector.start(
+            options,
+            limits,
+            new HttpTransport(options),
+            FeederEnvironment.system(),
+            servers,
+            adminServers,
+            fatalError::complete);
   }
 
   static HaOptions options(

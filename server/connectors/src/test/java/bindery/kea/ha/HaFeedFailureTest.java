@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.kea.FakeCluster;
@@ -13,7 +15,6 @@ import bindery.kea.ha.feed.HaFeed;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaContext;
-import bindery.kea.ha.state.Scheduler;
 import bindery.kea.lease.RelayVariables;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.net.URI;
@@ -51,16 +52,14 @@ final class HaFeedFailureTest {
               FeederChecker.of(servers, HaConnectorFixture.TIMEOUT),
               "kea1",
               "kea-ha",
-              1,
-              System::nanoTime);
+              Path.of("state"),
+              FeederEnvironment.system());
       try (HaFeed feed =
           new HaFeed(
               servers,
               options,
               new FeederLifecycle(servers, failing, guard),
-              gaps,
-              context.arrivalDelay(),
-              context.commitWait(),
+              context,
               () -> {},
               fatalError::complete)) {
         feed.start();

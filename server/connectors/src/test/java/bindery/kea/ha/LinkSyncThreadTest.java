@@ -6,7 +6,9 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.feeder.FeedOptions;
+import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.SourceWatcher;
@@ -45,13 +47,14 @@ final class LinkSyncThreadTest {
     links =
         new KeaLinkSync(
             new KeaConfigMonitor(
-                Optional.empty(), Optional.of(file), List.of(), Map.of(), System::nanoTime),
+                Optional.empty(), Optional.of(file), List.of(), Map.of(), Scheduler.SYSTEM),
             "kea1",
             new LinkImporter(new LinkClient(servers, TIMEOUT), line -> {}),
             line -> {},
             System::nanoTime);
     FeederChecker current = request -> checker.check(request);
-    FeederNameGuard guard = new FeederNameGuard(current, "kea1", "host", 1, System::nanoTime);
+    FeederNameGuard guard =
+        new FeederNameGuard(current, "kea1", "host", Path.of("state"), FeederEnvironment.system());
     guard.onOpened();
     thread =
         new LinkSyncThread(
@@ -61,7 +64,8 @@ final class LinkSyncThreadTest {
                 new FeederLifecycle(servers, FeedOptions.DEFAULT, guard),
                 InstantSource.system(),
                 time -> true,
-                ids -> {}));
+                ids -> {}),
+            Scheduler.SYSTEM);
   }
 
   @Test

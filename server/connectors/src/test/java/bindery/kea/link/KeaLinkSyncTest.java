@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.TestSchedulers;
 import bindery.kea.FakeCluster;
 import bindery.kea.check.KeaChecker;
 import bindery.kea.check.LeaseFileChecks;
@@ -65,7 +66,11 @@ final class KeaLinkSyncTest {
     LinkClient client = new LinkClient(servers, Duration.ofSeconds(5));
     return new KeaLinkSync(
         new KeaConfigMonitor(
-            socket, configFile, List.of(new FakeListener()), Map.of(), () -> nanos),
+            socket,
+            configFile,
+            List.of(new FakeListener()),
+            Map.of(),
+            TestSchedulers.withNanoTime(() -> nanos)),
         "kea1",
         new LinkImporter(client, reported::add),
         reported::add,

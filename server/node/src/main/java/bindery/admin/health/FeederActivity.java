@@ -6,7 +6,7 @@ import bindery.peer.v1.FailedIdQueries;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.peer.v1.UnlinkedReport;
-import bindery.raft.Replica;
+import bindery.raft.ReplicatedStore;
 import bindery.store.StoreView;
 import bindery.store.model.Guests;
 import bindery.store.model.SourceMode;
@@ -42,7 +42,7 @@ public final class FeederActivity {
     report.getSourcesList().forEach(source -> reports.put(source.getId(), source));
   }
 
-  public static FeederActivity of(Replica replica) {
+  public static FeederActivity of(ReplicatedStore replica) {
     return new FeederActivity(replica.publishedReport());
   }
 

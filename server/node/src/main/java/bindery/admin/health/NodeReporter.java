@@ -1,16 +1,18 @@
 package bindery.admin.health;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feed.SessionRegistry;
 import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
-import bindery.raft.Replica;
+import bindery.raft.ReplicatedStore;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
 import bindery.v1.FeederConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,43 +27,50 @@ public final class NodeReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(NodeReporter.class);
   private static final Duration INTERVAL = Duration.ofMillis(500);
 
-  private final BackgroundRunner runner =
-      new BackgroundRunner("node-report", NodeReporter::logFailure);
-  private final Replica replica;
-  private final Readiness readiness;
+  private final BackgroundRunner runner;
+  private final ReplicatedStore replica;
+  private final Scheduler scheduler;
+  private final Supplier<List<HealthCheck>> readinessChecks;
   private final SessionRegistry sessions;
   private final IdQueryTracker idQueries;
   private final ProblemMonitor problems;
-  private final FeederTracker feeders = new FeederTracker(System.nanoTime());
+  private final FeederTracker feeders;
 
   private NodeReporter(
-      Replica replica,
-      Readiness readiness,
+      ReplicatedStore replica,
+      Supplier<List<HealthCheck>> readinessChecks,
       SessionRegistry sessions,
       IdQueryTracker idQueries,
-      ProblemMonitor problems) {
+      ProblemMonitor problems,
+      Scheduler scheduler) {
     this.replica = replica;
-    this.readiness = readiness;
+    this.readinessChecks = readinessChecks;
     this.sessions = sessions;
     this.idQueries = idQueries;
     this.problems = problems;
+    this.scheduler = scheduler;
+    runner = scheduler.newRunner("node-report", 1, NodeReporter::logFailure);
+    feeders = new FeederTracker(scheduler.nanoTime());
   }
 
   /** Starts reporting. Close the reporter before the replica. */
   public static NodeReporter start(
-      Replica replica,
-      Readiness readiness,
+      ReplicatedStore replica,
+      Supplier<List<HealthCheck>> readinessChecks,
       SessionRegistry sessions,
       IdQueryTracker idQueries,
-      ProblemMonitor problems) {
-    NodeReporter reporter = new NodeReporter(replica, readiness, sessions, idQueries, problems);
+      ProblemMonitor problems,
+      Scheduler scheduler) {
+    NodeReporter reporter =
+        new NodeReporter(replica, readinessChecks, sessions, idQueries, problems, scheduler);
     reporter.runner.repeat("node-report", Duration.ZERO, INTERVAL, reporter::publish);
     return reporter;
   }
 
-  private void publish() {
+  /** Publishes a report now. The simulator also calls it, while the runner does not run. */
+  public void publish() {
     NodeReport.Builder report = problems.findings().toBuilder();
-    readiness.readinessChecks().stream()
+    readinessChecks.get().stream()
         .filter(check -> check.verdict() == HealthCheck.Verdict.FAILED)
         .forEach(check -> report.addFailedChecks(check.type().label()));
     ReplicaStatus status = replica.status();
@@ -70,7 +79,7 @@ public final class NodeReporter implements AutoCloseable {
       sources = view.sources();
     }
     addConnections(report, status, sources);
-    idQueries.addTo(report, status.members(), System.currentTimeMillis());
+    idQueries.addTo(report, status.members(), scheduler.millis());
     report
         .setReady(report.getFailedChecksCount() == 0)
         .addAllSources(trackFeeders(status, sources));
@@ -94,7 +103,7 @@ public final class NodeReporter implements AutoCloseable {
   }
 
   private List<SourceReport> trackFeeders(ReplicaStatus status, List<Source> sources) {
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     List<SourceReport> reports =
         feeders.update(
             sources,

@@ -1,9 +1,10 @@
 package bindery.admin.health;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
-import bindery.raft.Replica;
+import bindery.raft.ReplicatedStore;
 import bindery.store.StoreView;
 import java.time.Duration;
 import java.util.List;
@@ -22,22 +23,25 @@ public final class ProblemMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProblemMonitor.class);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final BackgroundRunner runner =
-      new BackgroundRunner("problem-watch", ProblemMonitor::logFailure);
-  private final Replica replica;
+  private final BackgroundRunner runner;
+  private final ReplicatedStore replica;
+  private final Scheduler scheduler;
   private final RepairGracePeriod gracePeriod = new RepairGracePeriod();
   private final SourceWarningLogger logger = new SourceWarningLogger();
-  private final UnlinkedLeaseFinder unlinked = new UnlinkedLeaseFinder();
+  private final UnlinkedLeaseFinder unlinked;
   private volatile @Nullable RequestorDiagnostics requestors;
   private volatile NodeReport findings = NodeReport.getDefaultInstance();
 
-  private ProblemMonitor(Replica replica) {
+  private ProblemMonitor(ReplicatedStore replica, Scheduler scheduler) {
     this.replica = replica;
+    this.scheduler = scheduler;
+    runner = scheduler.newRunner("problem-watch", 1, ProblemMonitor::logFailure);
+    unlinked = new UnlinkedLeaseFinder(scheduler::nanoTime);
   }
 
   /** Starts polling. Close the monitor before the replica. */
-  public static ProblemMonitor start(Replica replica) {
-    ProblemMonitor monitor = new ProblemMonitor(replica);
+  public static ProblemMonitor start(ReplicatedStore replica, Scheduler scheduler) {
+    ProblemMonitor monitor = new ProblemMonitor(replica, scheduler);
     monitor.runner.repeat("problem-check", POLL_INTERVAL, POLL_INTERVAL, monitor::poll);
     return monitor;
   }
@@ -65,7 +69,7 @@ public final class ProblemMonitor implements AutoCloseable {
             .filter(activity::isLongRunning)
             .map(Source::getName)
             .collect(Collectors.toSet());
-    long now = System.nanoTime();
+    long now = scheduler.nanoTime();
     return warnings.stream()
         .filter(warning -> gracePeriod.isProblem(warning, longRunning, now))
         .toList();
@@ -75,16 +79,15 @@ public final class ProblemMonitor implements AutoCloseable {
     try (StoreView view = replica.store().view()) {
       FeederActivity activity = FeederActivity.of(replica);
       List<SourceWarning> warnings = SourceDiagnostics.warningsFor(view, activity);
-      gracePeriod.update(warnings, System.nanoTime());
-      logger.update(problemsAmong(warnings, view, activity), System.nanoTime());
+      gracePeriod.update(warnings, scheduler.nanoTime());
+      logger.update(problemsAmong(warnings, view, activity), scheduler.nanoTime());
 
       NodeReport.Builder report = NodeReport.newBuilder();
       RequestorDiagnostics diagnostics = requestors;
       if (diagnostics != null) {
         report.mergeFrom(
             diagnostics.poll(
-                () -> ReplicaHealthChecks.reachableReports(replica.status()),
-                System.currentTimeMillis()));
+                () -> ReplicaHealthChecks.reachableReports(replica.status()), scheduler.millis()));
       }
       // A node that replays its log passes through old states, in which links may be missing.
       if (replica.publishedReport().getReady()) {

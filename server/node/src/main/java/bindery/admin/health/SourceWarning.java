@@ -219,13 +219,18 @@ public record SourceWarning(
     return HealthCheck.describe(toProblem());
   }
 
+  /** Returns whether a router's query may lack a route while this warning lasts. */
+  public boolean canCostRoutes() {
+    return kind.missing != Missing.NOTHING;
+  }
+
   Problem toProblem() {
     return Problem.newBuilder()
         .setName(kind.label)
         .addAllSources(sources)
         .setCause(cause)
         .setRemedy(remedy)
-        .setCanCostRoutes(kind.missing != Missing.NOTHING)
+        .setCanCostRoutes(canCostRoutes())
         .build();
   }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
+import java.util.function.LongSupplier;
 
 /**
  * Searches the store for live leases without a link. There are normally no such rows, so a search
@@ -23,17 +24,23 @@ final class UnlinkedLeaseFinder {
   // A pause of the process during a search must not stop the searches for hours.
   private static final Duration PAUSE_MAX = Duration.ofMinutes(1);
 
+  private final LongSupplier nanoClock;
   private UnlinkedReport latest = UnlinkedReport.getDefaultInstance();
-  private long nextNanos = System.nanoTime();
+  private long nextNanos;
+
+  UnlinkedLeaseFinder(LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
+    nextNanos = nanoClock.getAsLong();
+  }
 
   /** Searches if it is time to, and returns the latest result. An interrupt aborts the search. */
   UnlinkedReport poll(StoreView view) {
-    long start = System.nanoTime();
+    long start = nanoClock.getAsLong();
     if (start - nextNanos >= 0) {
       // After an error, such as a damaged file, the next try is a long pause later.
       nextNanos = start + PAUSE_MAX.toNanos();
       latest = search(view);
-      long end = System.nanoTime();
+      long end = nanoClock.getAsLong();
       nextNanos = end + Math.min(PAUSE_FACTOR * (end - start), PAUSE_MAX.toNanos());
     }
     return latest;

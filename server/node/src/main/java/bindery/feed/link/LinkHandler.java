@@ -1,7 +1,7 @@
 package bindery.feed.link;
 
-import bindery.base.DaemonThreads;
 import bindery.base.Plural;
+import bindery.base.Scheduler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
 import bindery.grpc.UnaryProposal;
@@ -36,10 +36,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -60,23 +58,17 @@ public final class LinkHandler {
   private final Supplier<StoreView> views;
   // Reads the store, because the thread that completes a barrier must not block. Its thread exits
   // when idle.
-  private final ThreadPoolExecutor reader =
-      new ThreadPoolExecutor(
-          1,
-          1,
-          1,
-          TimeUnit.MINUTES,
-          new LinkedBlockingQueue<>(WAITING_MAX),
-          new DaemonThreads("links"));
+  private final Executor reader;
 
   public LinkHandler(
       Proposer proposer,
       Supplier<CompletableFuture<ReadPoint>> barrier,
-      Supplier<StoreView> views) {
+      Supplier<StoreView> views,
+      Scheduler scheduler) {
     this.proposer = proposer;
     this.barrier = barrier;
     this.views = views;
-    reader.allowCoreThreadTimeOut(true);
+    reader = scheduler.newExecutor("links", 1, WAITING_MAX);
   }
 
   public void put(

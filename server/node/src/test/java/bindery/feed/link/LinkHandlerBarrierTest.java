@@ -3,6 +3,7 @@ package bindery.feed.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.base.Scheduler;
 import bindery.store.ReadPoint;
 import bindery.v1.PutLinkResponse;
 import io.grpc.stub.StreamObserver;
@@ -24,7 +25,8 @@ final class LinkHandlerBarrierTest {
           () -> barrier,
           () -> {
             throw new IllegalStateException("no rows");
-          });
+          },
+          Scheduler.SYSTEM);
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
   private final StreamObserver<PutLinkResponse> response =
       new StreamObserver<>() {

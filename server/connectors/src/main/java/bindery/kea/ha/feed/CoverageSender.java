@@ -1,9 +1,9 @@
 package bindery.kea.ha.feed;
 
+import bindery.base.Scheduler;
 import bindery.feeder.ArrivalDelay;
 import bindery.feeder.CoverageSupport;
 import bindery.kea.ha.state.GapTracker;
-import bindery.kea.ha.state.Scheduler;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import java.time.Duration;
 import java.time.Instant;

@@ -3,6 +3,7 @@ package bindery.kea.ha.feed;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.feeder.AckListener;
 import bindery.feeder.AckListener.Committed;
 import bindery.feeder.ArrivalDelay;
@@ -12,11 +13,11 @@ import bindery.feeder.FeederNameGuard;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
+import bindery.kea.ha.state.HaContext;
 import bindery.v1.Item;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +52,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   // then, but they would be if this process ended.
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
+  private final Scheduler scheduler;
   private final ServerList servers;
   private final HaOptions options;
   private final FeederLifecycle lifecycle;
@@ -59,7 +62,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final Runnable onRestored;
   private final Consumer<ApiException> onFatalError;
   private final Thread streamThread;
-  private final BackgroundRunner timer = new BackgroundRunner("kea-ha-timer");
+  private final BackgroundRunner timer;
 
   @GuardedBy("this") private @Nullable FeedStream stream;
 
@@ -81,10 +84,11 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
 
   @GuardedBy("this") private boolean closed;
 
+  @GuardedBy("this") private boolean isStreamThreadRunning;
+
   /**
    * Creates the feed without starting it.
    *
-   * @param arrivalDelay the part of the lag that lies before this feed
    * @param onRestored called when the cluster has lost its data, or another feeder may have
    *     overwritten it
    * @param onFatalError called once if this feeder is refused, is fenced by an older node, or its
@@ -94,33 +98,33 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       ServerList servers,
       HaOptions options,
       FeederLifecycle lifecycle,
-      GapTracker gaps,
-      ArrivalDelay arrivalDelay,
-      CommitWaitPolicy commitWait,
+      HaContext context,
       Runnable onRestored,
       Consumer<ApiException> onFatalError) {
     this.servers = servers;
     this.options = options;
     this.lifecycle = lifecycle;
-    this.gaps = gaps;
-    this.arrivalDelay = arrivalDelay;
-    this.commitWait = commitWait;
+    scheduler = context.scheduler();
+    gaps = context.gaps();
+    arrivalDelay = context.arrivalDelay();
+    commitWait = context.commitWait();
     this.onRestored = onRestored;
     this.onFatalError = onFatalError;
-    streamThread = new Thread(this::runStreams, "kea-ha-feed");
-    streamThread.setDaemon(true);
+    timer = scheduler.newRunner("kea-ha-timer");
+    streamThread = scheduler.newThread("kea-ha-feed", this::runStreams);
     streamThread.setUncaughtExceptionHandler((thread, error) -> onThreadDied(error));
   }
 
-  public void start() {
+  public synchronized void start() {
+    isStreamThreadRunning = true;
     streamThread.start();
   }
 
   public synchronized void awaitOpen() {
-    long deadline = System.nanoTime() + options.ackWithin().toNanos();
+    long deadline = scheduler.nanoTime() + options.ackWithin().toNanos();
     try {
-      while (stream == null && System.nanoTime() - deadline < 0) {
-        wait(POLL_MILLIS);
+      while (stream == null && scheduler.nanoTime() - deadline < 0) {
+        scheduler.await(this, POLL_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -175,7 +179,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
-    gaps.open(reason, Instant.now().minusMillis(queueAgeMillis()));
+    gaps.open(reason, scheduler.instant().minusMillis(queueAgeMillis()));
   }
 
   @GuardedBy("this") private long queueAgeMillis() {
@@ -237,7 +241,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   @Override
   public synchronized long awaitStream() throws InterruptedException {
     while (stream == null || isLagging) {
-      wait(POLL_MILLIS);
+      scheduler.await(this, POLL_MILLIS);
     }
     return generation;
   }
@@ -252,7 +256,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
         sendProbes();
         entry = syncItemsInFlight < SYNC_ITEMS_MAX ? offer(List.of(item), true) : null;
         if (entry == null) {
-          wait(POLL_MILLIS);
+          scheduler.await(this, POLL_MILLIS);
         }
       }
       syncItemsInFlight++;
@@ -266,7 +270,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     while (syncItemsInFlight > 0) {
       checkGeneration(syncGeneration);
       sendProbes();
-      wait(POLL_MILLIS);
+      scheduler.await(this, POLL_MILLIS);
     }
     checkGeneration(syncGeneration);
   }
@@ -313,19 +317,19 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
         isLagging = false;
         LOG.info("event=kea_feed_acknowledges the cluster acknowledges lease updates again");
       }
-      notifyAll();
+      scheduler.signalAll(this);
     }
     done.forEach(PendingItems::completeAsCommitted);
     synchronized (this) {
       // Only after the callbacks: a waiting caller then counts the rejects.
       syncItemsInFlight -= streamGeneration == generation ? doneSyncItems : 0;
-      notifyAll();
+      scheduler.signalAll(this);
     }
   }
 
   private void runStreams() {
     try {
-      lifecycle.run(new Sessions(), OptionalLong.empty(), System::currentTimeMillis);
+      lifecycle.run(new Sessions(), OptionalLong.empty());
     } catch (ApiException e) {
       onFatalError.accept(e);
     } catch (IOException e) {
@@ -334,7 +338,14 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       if (!isClosed()) {
         onThreadDied(e);
       }
+    } finally {
+      onThreadEnding();
     }
+  }
+
+  private synchronized void onThreadEnding() {
+    isStreamThreadRunning = false;
+    scheduler.signalAll(this);
   }
 
   // Otherwise the connector would keep acknowledging Kea's updates, and feed none.
@@ -393,7 +404,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     @Override
     public void onFailure(ApiException failure) throws InterruptedException {
       logBroken(failure);
-      Thread.sleep(POLL_MILLIS);
+      scheduler.sleep(Duration.ofMillis(POLL_MILLIS));
     }
 
     @Override
@@ -422,13 +433,13 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       isLagging = false;
       // Send first, so that queries get no empty answers while a new source is only partly fed.
       var unused = offer(List.of(BEGIN_SYNC), false);
-      notifyAll();
+      scheduler.signalAll(this);
       while (!closed) {
         opened.throwIfFailed();
         if (!isLagging && queueAgeMillis() > STALL_TIMEOUT.toMillis()) {
           markUnacknowledged(STALL_TIMEOUT);
         }
-        wait(POLL_MILLIS);
+        scheduler.await(this, POLL_MILLIS);
       }
     }
   }
@@ -450,7 +461,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
       abandoned.addAll(awaitingProbe);
       pending.clear();
       awaitingProbe.clear();
-      notifyAll();
+      scheduler.signalAll(this);
     }
     abandoned.forEach(
         entry -> entry.delivery.complete(DeliveryResult.of(DeliveryResult.State.LATE)));
@@ -463,23 +474,32 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   /** Waits for items in flight and closes the session, within {@link #CLOSE_TIMEOUT}. */
   @Override
   public void close() {
-    long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos() / 2;
+    long deadline = scheduler.nanoTime() + CLOSE_TIMEOUT.toNanos() / 2;
     try {
       synchronized (this) {
-        while (!pending.isEmpty() && System.nanoTime() - deadline < 0) {
-          wait(POLL_MILLIS);
+        while (!pending.isEmpty() && scheduler.nanoTime() - deadline < 0) {
+          scheduler.await(this, POLL_MILLIS);
         }
         closed = true;
         if (stream == null) {
           streamThread.interrupt(); // it may be waiting for a reachable node
         }
-        notifyAll();
+        scheduler.signalAll(this);
+        awaitStreamThread();
       }
-      streamThread.join(CLOSE_TIMEOUT.toMillis() / 2);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     streamThread.interrupt();
     timer.close();
+  }
+
+  @GuardedBy("this") private void awaitStreamThread() throws InterruptedException {
+    long deadline = scheduler.nanoTime() + CLOSE_TIMEOUT.toNanos() / 2;
+    long leftMillis = CLOSE_TIMEOUT.toMillis() / 2;
+    while (isStreamThreadRunning && leftMillis > 0) {
+      scheduler.await(this, leftMillis);
+      leftMillis = TimeUnit.NANOSECONDS.toMillis(deadline - scheduler.nanoTime());
+    }
   }
 }

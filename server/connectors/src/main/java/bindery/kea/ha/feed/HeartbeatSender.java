@@ -1,8 +1,8 @@
 package bindery.kea.ha.feed;
 
+import bindery.base.Scheduler;
 import bindery.feeder.HeartbeatInterval;
 import bindery.kea.ha.state.GapTracker;
-import bindery.kea.ha.state.Scheduler;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import bindery.v1.Alive;
 import bindery.v1.Item;

@@ -73,8 +73,7 @@ public final class HaCommandHandler {
   private final Supplier<RelayVariables> relayVariables;
   private final String peerName;
   private final InstantSource clock;
-  private final LineLimit refusalLogLimit =
-      new LineLimit(20, Duration.ofMinutes(1), System::nanoTime);
+  private final LineLimit refusalLogLimit;
   private final long startedMillis;
 
   public HaCommandHandler(
@@ -93,6 +92,7 @@ public final class HaCommandHandler {
     gaps = context.gaps();
     metrics = context.metrics();
     clock = context.scheduler();
+    refusalLogLimit = new LineLimit(20, Duration.ofMinutes(1), context.scheduler()::nanoTime);
     startedMillis = clock.millis();
   }
 

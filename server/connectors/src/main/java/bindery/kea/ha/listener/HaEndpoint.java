@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * #CONNECTIONS_MAX} are closed immediately, a request body is limited to {@value #BODY_BYTES_MAX}
  * bytes, and idle connections are closed after an hour.
  */
-public final class HaEndpoint implements AutoCloseable {
+public final class HaEndpoint implements HaListener {
   private static final int CONNECTIONS_MAX = 128;
   // Enough for 2,000 leases with two relay hops each.
   private static final int BODY_BYTES_MAX = 4 << 20;
@@ -110,6 +110,7 @@ public final class HaEndpoint implements AutoCloseable {
    * Opens a connection, sends its end, and returns whether the listener closes it in time. This
    * needs no credentials and no certificate, but the same thread and steps as a request.
    */
+  @Override
   public boolean isResponding() {
     InetSocketAddress address = address();
     InetAddress host =
@@ -127,11 +128,12 @@ public final class HaEndpoint implements AutoCloseable {
     }
   }
 
+  @Override
   public void stopListening() {
     listener.stopListening();
   }
 
-  /** Returns the bound address, with the actual port if 0 was configured. */
+  @Override
   public InetSocketAddress address() {
     return listener.address();
   }

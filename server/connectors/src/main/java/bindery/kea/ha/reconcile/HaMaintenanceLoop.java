@@ -1,13 +1,13 @@
 package bindery.kea.ha.reconcile;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Scheduler;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.CoverageSender;
 import bindery.kea.ha.feed.HeartbeatSender;
 import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
 import bindery.kea.ha.state.GapTracker;
-import bindery.kea.ha.state.Scheduler;
 import bindery.model.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,8 +42,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private final ClusterFeed feed;
   private final Duration reconcileEvery;
   private final BooleanSupplier isReady;
-  private final BackgroundRunner runner =
-      new BackgroundRunner("kea-watch", HaMaintenanceLoop::logFailure);
+  private final BackgroundRunner runner;
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private final AtomicBoolean isPollRequested = new AtomicBoolean();
 
@@ -74,6 +73,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       BooleanSupplier isReady,
       Scheduler scheduler) {
     this.scheduler = scheduler;
+    runner = scheduler.newRunner("kea-watch", 1, HaMaintenanceLoop::logFailure);
     this.monitor = monitor;
     this.heartbeats = heartbeats;
     this.coverage = coverage;

@@ -1,6 +1,6 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.base.DaemonThreads;
+import bindery.base.Scheduler;
 import bindery.kea.ha.reconcile.KeaReconciler.Outcome;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.v1.JobStatus;
@@ -25,6 +25,7 @@ public final class ReconciliationReporter implements AutoCloseable {
 
   private final HaMetrics metrics;
   private final SweepReader sweeps;
+  private final Scheduler scheduler;
 
   @GuardedBy("this") private String text = "last reconciliation: none since the feeder started\n";
 
@@ -50,9 +51,10 @@ public final class ReconciliationReporter implements AutoCloseable {
     }
   }
 
-  public ReconciliationReporter(HaMetrics metrics, SweepReader sweeps) {
+  public ReconciliationReporter(HaMetrics metrics, SweepReader sweeps, Scheduler scheduler) {
     this.metrics = metrics;
     this.sweeps = sweeps;
+    this.scheduler = scheduler;
   }
 
   /**
@@ -62,7 +64,7 @@ public final class ReconciliationReporter implements AutoCloseable {
    */
   public synchronized void report(Outcome outcome, long updated) {
     stopWaiting(); // a new sweep replaces the previous one
-    Result result = new Result(outcome, Instant.now(), updated);
+    Result result = new Result(outcome, scheduler.instant(), updated);
     metrics.recordReconciliation(
         outcome.name().toLowerCase(Locale.ROOT), outcome == Outcome.WHOLE, result.ended(), updated);
     if (outcome != Outcome.WHOLE) {
@@ -71,7 +73,7 @@ public final class ReconciliationReporter implements AutoCloseable {
       return;
     }
     text = result.format("being counted");
-    Thread thread = new DaemonThreads("kea-sweep-count").newThread(() -> awaitSweep(result));
+    Thread thread = scheduler.newThread("kea-sweep-count", () -> awaitSweep(result));
     sweepThread = thread;
     thread.start();
   }

@@ -4,7 +4,6 @@ import bindery.base.DaemonThreads;
 import bindery.base.NetworkErrors;
 import bindery.base.PortProbe;
 import bindery.kea.config.KeaConfigParser;
-import bindery.kea.config.KeaEndpoint;
 import bindery.kea.config.KeaRefusedException;
 import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.HaSecurity;
@@ -53,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes, except for {@link #fetchConfig}.
  * Thread-safe.
  */
-public final class KeaHaClient implements KeaEndpoint, KeaServer {
+public final class KeaHaClient implements KeaClient {
   private static final Logger LOG = LoggerFactory.getLogger(KeaHaClient.class);
   private static final int CALL_TIMEOUT_SECONDS = 20;
   private static final int RESPONSE_BYTES_MAX = 64 << 20;

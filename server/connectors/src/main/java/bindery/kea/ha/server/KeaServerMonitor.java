@@ -1,12 +1,12 @@
 package bindery.kea.ha.server;
 
+import bindery.base.Scheduler;
 import bindery.kea.ha.server.KeaHaClient.HaStatus;
 import bindery.kea.ha.server.KeaServerPoller.ActiveServer;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
-import bindery.kea.ha.state.Scheduler;
 import java.time.Duration;
 import java.util.Set;
 import org.slf4j.Logger;

@@ -1,8 +1,8 @@
 package bindery.kea.ha.server;
 
+import bindery.base.Scheduler;
 import bindery.kea.ha.server.KeaHaClient.HaStatus;
 import bindery.kea.ha.state.KeaClock;
-import bindery.kea.ha.state.Scheduler;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

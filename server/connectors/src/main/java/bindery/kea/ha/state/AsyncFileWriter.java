@@ -1,5 +1,6 @@
 package bindery.kea.ha.state;
 
+import bindery.base.Scheduler;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;

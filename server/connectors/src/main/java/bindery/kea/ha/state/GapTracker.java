@@ -1,6 +1,7 @@
 package bindery.kea.ha.state;
 
 import bindery.base.DurableFiles;
+import bindery.base.Scheduler;
 import bindery.model.DhcpTime;
 import bindery.model.VisibleText;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -73,7 +74,7 @@ public final class GapTracker implements AutoCloseable {
           current.since(),
           current.reason());
     }
-    metrics.registerGapAge(() -> currentGap().map(Gap::since));
+    metrics.registerGapAge(() -> currentGap().map(Gap::since), scheduler);
   }
 
   private static Gap parse(String text) {

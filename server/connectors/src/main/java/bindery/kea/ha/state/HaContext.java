@@ -1,5 +1,6 @@
 package bindery.kea.ha.state;
 
+import bindery.base.Scheduler;
 import bindery.feeder.ArrivalDelay;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.lease.RelayVariables;

@@ -8,6 +8,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -111,17 +112,14 @@ public final class HaMetrics {
     return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
   }
 
-  void registerGapAge(Supplier<Optional<Instant>> since) {
+  void registerGapAge(Supplier<Optional<Instant>> since, InstantSource clock) {
     new CallbackMetrics(registry, "bindery_kea_")
         .gauge(
             "gap_seconds",
             "Seconds since lease updates from Kea may first have been missed; 0 once reconciliation"
                 + " has repaired the gap.",
             () ->
-                since
-                    .get()
-                    .map(open -> (System.currentTimeMillis() - open.toEpochMilli()) / 1e3)
-                    .orElse(0.0));
+                since.get().map(open -> (clock.millis() - open.toEpochMilli()) / 1e3).orElse(0.0));
   }
 
   public void registerLag(LongSupplier lagMillis) {

@@ -2,10 +2,10 @@ package bindery.kea.ha.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import bindery.http.HostHeaderCheck;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
-import bindery.kea.ha.state.Scheduler;
 import bindery.model.LineLimit;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;

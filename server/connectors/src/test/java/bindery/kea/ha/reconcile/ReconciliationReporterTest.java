@@ -3,6 +3,7 @@ package bindery.kea.ha.reconcile;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.Scheduler;
 import bindery.kea.ha.reconcile.KeaReconciler.Outcome;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.metric.PrometheusTextFormatter;
@@ -19,7 +20,7 @@ final class ReconciliationReporterTest {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final BlockingQueue<Optional<JobStatus>> sweeps = new LinkedBlockingQueue<>();
   private final ReconciliationReporter reporter =
-      new ReconciliationReporter(new HaMetrics(registry), sweeps::take);
+      new ReconciliationReporter(new HaMetrics(registry), sweeps::take, Scheduler.SYSTEM);
 
   @AfterEach
   void close() {

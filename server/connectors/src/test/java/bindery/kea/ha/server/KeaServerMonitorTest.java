@@ -2,13 +2,13 @@ package bindery.kea.ha.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
-import bindery.kea.ha.state.Scheduler;
 import bindery.tls.CapturedLog;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package bindery.kea.ha.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.SystemScheduler;
 import bindery.kea.ha.server.KeaHaClient.HaStatus;
-import bindery.kea.ha.state.Scheduler;
 import bindery.model.LeaseKey;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.net.URI;
@@ -13,7 +13,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutorService;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -96,7 +95,7 @@ class KeaServerPollerTest {
     }
   }
 
-  private final class ManualClock implements Scheduler {
+  private final class ManualClock extends SystemScheduler {
     @Override
     public Instant instant() {
       return Instant.ofEpochSecond(now);
@@ -110,11 +109,6 @@ class KeaServerPollerTest {
     @Override
     public void sleep(Duration duration) {
       now += duration.toSeconds();
-    }
-
-    @Override
-    public ExecutorService newExecutor(String threadName, int threads) {
-      return SYSTEM.newExecutor(threadName, threads);
     }
   }
 }

@@ -2,6 +2,7 @@ package bindery.kea.ha.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import java.lang.Thread.State;
 import java.util.ArrayList;
 import java.util.Collections;

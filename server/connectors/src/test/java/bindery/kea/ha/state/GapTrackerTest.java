@@ -2,6 +2,7 @@ package bindery.kea.ha.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Scheduler;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Path;

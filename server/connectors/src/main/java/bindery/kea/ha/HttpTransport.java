@@ -1,0 +1,46 @@
+package bindery.kea.ha;
+
+import bindery.http.HostHeaderCheck;
+import bindery.kea.ha.listener.HaCommandHandler;
+import bindery.kea.ha.listener.HaEndpoint;
+import bindery.kea.ha.listener.HaHttpHandler;
+import bindery.kea.ha.listener.HaListener;
+import bindery.kea.ha.listener.HaPages;
+import bindery.kea.ha.listener.KeaRequestFilter;
+import bindery.kea.ha.listener.KeaRequestValidator;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.server.KeaClient;
+import bindery.kea.ha.server.KeaHaClient;
+import bindery.kea.ha.state.GapTracker;
+import bindery.kea.ha.state.HaContext;
+import bindery.model.LineLimit;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+
+/** Connects the HA connector to Kea over HTTP or HTTPS. */
+record HttpTransport(HaOptions options) implements HaTransport {
+  @Override
+  public KeaClient clientFor(URI server) {
+    return new KeaHaClient(server, options.security());
+  }
+
+  @Override
+  public HaListener listen(HaCommandHandler commands, HaPages pages, HaContext context)
+      throws IOException {
+    GapTracker gaps = context.gaps();
+    LineLimit refusalLogLimit =
+        new LineLimit(10, Duration.ofMinutes(1), context.scheduler()::nanoTime);
+    KeaRequestValidator validator =
+        new KeaRequestValidator(HostHeaderCheck.forListener(options.listen()));
+    return HaEndpoint.start(
+        options.listen(),
+        options.security().serverTls(),
+        () ->
+            new HaEndpoint.Handlers(
+                new KeaRequestFilter(
+                    validator, options.security().requiredCredentials(), refusalLogLimit, gaps),
+                new HaHttpHandler(commands, pages::find, refusalLogLimit, gaps)),
+        gaps);
+  }
+}
