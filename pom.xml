@@ -28,6 +28,7 @@
     <module>server/connectors</module>
     <module>server/node</module>
     <module>server/cli</module>
+    <module>server/simulator</module>
     <module>server</module>
     <module>deploy</module>
   </modules>
@@ -114,6 +115,7 @@
       <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-simulator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId><version>${ratis.version}</version></dependency>
       <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId><version>${ratis.version}</version></dependency>

@@ -17,6 +17,7 @@
     <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId></dependency>
     <!-- Makes the manual's pages; not in the package. -->
     <dependency><groupId>info.picocli</groupId><artifactId>picocli-codegen</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-simulator</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><scope>test</scope></dependency>

@@ -22,6 +22,7 @@
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-simulator</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -1,0 +1,34 @@
+package bindery.simulator.day;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Holds the actions of operators and machines until their beat. */
+final class Agenda {
+  private final TreeMap<Integer, List<Runnable>> actions = new TreeMap<>();
+  private int now;
+
+  /** Returns the time of the current beat, in seconds since the start of the day. */
+  int now() {
+    return now;
+  }
+
+  void moveTo(int time) {
+    now = time;
+  }
+
+  void after(int seconds, Runnable action) {
+    actions.computeIfAbsent(now + seconds, unused -> new ArrayList<>()).add(action);
+  }
+
+  /** Runs the actions that are due, and those that they add. Returns whether there were any. */
+  boolean runDue() {
+    boolean hasRun = false;
+    while (!actions.isEmpty() && actions.firstKey() <= now) {
+      actions.pollFirstEntry().getValue().forEach(Runnable::run);
+      hasRun = true;
+    }
+    return hasRun;
+  }
+}

@@ -1,0 +1,190 @@
+package bindery.simulator.day;
+
+import bindery.simulator.judge.Promise;
+import bindery.simulator.judge.Promises;
+import bindery.simulator.kea.KeaModel;
+import bindery.simulator.kea.Lease;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Plays the DHCPv6 clients, and records their Replies as {@link Promises}. A client renews after
+ * half of the lifetime, and asks again in the next beat if it gets no Reply. Odd numbers are on
+ * link 2, and even ones on link 1.
+ */
+final class Clients {
+  private static final int NEVER = Integer.MAX_VALUE;
+  private static final int FIRST_TEST_CLIENT = 500;
+  // A client's first port is its number. These bits lead to ports that nobody else has.
+  private static final int MOVED_PORT = 1 << 10;
+  private static final int NEW_ROUTER_PORT = 1 << 11;
+
+  private final Site site;
+  private final Promises promises;
+  private final Map<Integer, Client> customers = new TreeMap<>();
+  private int nextTestClient = FIRST_TEST_CLIENT;
+
+  /** Says what clients do when their router moves to another server. */
+  enum Reaction {
+    AT_T1,
+    REBIND,
+    NEW_PORTS;
+
+    static Reaction of(Event event) {
+      return event.has("at-t1") ? AT_T1 : event.has("rebind") ? REBIND : NEW_PORTS;
+    }
+  }
+
+  private static final class Client {
+    final int number;
+    final int link;
+    int port;
+    int due = NEVER; // when it next asks for a lease
+    @Nullable Promise promise;
+
+    Client(int number, int link) {
+      this.number = number;
+      this.link = link;
+      port = number;
+    }
+
+    Client(int number) {
+      this(number, 1 + number % 2);
+    }
+
+    boolean isPresent() {
+      return due != NEVER;
+    }
+  }
+
+  Clients(Site site, Promises promises) {
+    this.site = site;
+    this.promises = promises;
+  }
+
+  private int now() {
+    return site.agenda().now();
+  }
+
+  private Client customer(int number) {
+    return customers.computeIfAbsent(number, Client::new);
+  }
+
+  /** Lets each client ask whose time has come. */
+  void askIfDue() {
+    for (Client client : customers.values()) {
+      if (client.due <= now()) {
+        ask(client, site.serverOf(client.link));
+      }
+    }
+  }
+
+  /** Sends a Request, Renew or Rebind. */
+  private void ask(Client client, Optional<KeaModel> server) {
+    Promise held = client.promise != null && client.promise.isUsedAt(now()) ? client.promise : null;
+    int hint = held == null ? KeaModel.NO_HINT : held.prefix();
+    Lease lease =
+        server
+            .flatMap(kea -> kea.grant(client.number, client.link, hint, client.port))
+            .orElse(null);
+    if (lease == null) {
+      client.due = now() + Day.BEAT;
+      return;
+    }
+    if (held != null && held.prefix() == lease.prefix()) {
+      promises.extend(held, lease, server.orElseThrow(), now());
+    } else {
+      stopUsingPrefix(client); // the Reply has the old prefix with a lifetime of 0
+      client.promise =
+          promises.begin(lease, server.orElseThrow(), client.number < FIRST_TEST_CLIENT, now());
+    }
+    client.due = now() + (int) lease.valid() / 2;
+  }
+
+  private void stopUsingPrefix(Client client) {
+    if (client.promise != null) {
+      client.promise.abandon(now());
+      client.promise = null;
+    }
+  }
+
+  private void leave(Client client, Optional<KeaModel> releasesAt) {
+    Promise held = client.promise;
+    if (held != null && held.isUsedAt(now())) {
+      releasesAt
+          .flatMap(kea -> kea.release(client.number, held.prefix()))
+          .ifPresent(row -> promises.release(row, now()));
+    }
+    stopUsingPrefix(client);
+    client.due = NEVER;
+  }
+
+  void arrive(int number) {
+    if (!customer(number).isPresent()) {
+      customer(number).due = now();
+    }
+  }
+
+  void release(int number) {
+    leave(customer(number), site.serverOf(customer(number).link));
+  }
+
+  void vanish(int number) {
+    leave(customer(number), Optional.empty());
+  }
+
+  void redial(int number) {
+    if (customer(number).isPresent()) {
+      release(number);
+      customer(number).due = now() + Day.BEAT;
+    }
+  }
+
+  void reboot(int number) {
+    if (customer(number).isPresent()) {
+      customer(number).due = now();
+    }
+  }
+
+  void changePort(int number) {
+    customer(number).port ^= MOVED_PORT;
+    reboot(number);
+  }
+
+  void visitOtherServer(int number) {
+    Client client = customer(number);
+    Optional<KeaModel> other = site.otherThan(site.hostOf(client.link)).runningKea();
+    if (client.isPresent() && other.isPresent()) {
+      ask(client, other);
+    }
+  }
+
+  /** Gives a customer its first lease, before the day starts. */
+  void connect(int number, KeaModel server) {
+    ask(customer(number), Optional.of(server));
+  }
+
+  /** Lets the clients of a link react to a new server. Half of them need a beat to notice. */
+  void onServerChanged(int link, Reaction reaction) {
+    for (Client client : customers.values()) {
+      if (client.link == link && client.isPresent() && reaction != Reaction.AT_T1) {
+        client.port ^= reaction == Reaction.NEW_PORTS ? NEW_ROUTER_PORT : 0;
+        client.due = Math.min(client.due, now() + Day.BEAT * (client.number / 2 % 2));
+      }
+    }
+  }
+
+  /** Returns the number of a new client that needs no route. */
+  int newTestClient() {
+    return nextTestClient++;
+  }
+
+  /** Lets a new test client ask a host once, and returns the action with which it releases. */
+  Runnable test(Host host) {
+    Client client = new Client(newTestClient());
+    ask(client, host.runningKea());
+    return () -> leave(client, host.runningKea());
+  }
+}

@@ -1,0 +1,145 @@
+package bindery.simulator.day;
+
+import bindery.base.DurableFiles;
+import bindery.simulator.cluster.SimulatedNode;
+import bindery.simulator.judge.Judge;
+import bindery.simulator.judge.Promises;
+import bindery.simulator.judge.Scores;
+import bindery.simulator.judge.Story;
+import bindery.simulator.time.EventLoop;
+import bindery.store.BindingStore;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/**
+ * Plays one day in beats of 30 s, and has it judged after each beat. Within a beat, the programs
+ * first catch up with the clock. Then operators and machines act, then the clients, and then the
+ * programs get some time to react. Several days can run in parallel, each on its own thread.
+ */
+public final class DayRunner {
+  // The node must observe its feeders more often than every 5 s.
+  private static final int OBSERVATION_MILLIS = 4_000;
+  // Longer than the tailer's poll interval.
+  private static final int REACTION_MILLIS = 250;
+  // A feeder's start takes several polls of the cluster.
+  private static final int SLOW_REACTIONS = 3;
+  private static final int SLOW_REACTION_MILLIS = 2_600;
+
+  private final Day day;
+  private final EventLoop loop;
+  private final SimulatedNode node;
+  private final Promises promises = new Promises();
+  private final Site site;
+  private final Judge judge;
+  private boolean hasKeaWritten;
+
+  private DayRunner(Day day, Path directory, EventLoop loop, SimulatedNode node, Story story) {
+    this.day = day;
+    this.loop = loop;
+    this.node = node;
+    site = new Site(day, directory, loop, node, promises, story);
+    judge = new Judge(node, promises, day.isCalm(), story);
+    site.hosts().forEach(host -> host.kea().onRow(row -> hasKeaWritten = true));
+  }
+
+  public static Scores run(Day day) {
+    return run(day, new Story());
+  }
+
+  /** Plays a day in a temporary directory. An exception of the product counts as a crash. */
+  public static Scores run(Day day, Story story) {
+    try {
+      Path directory = createDirectory();
+      EventLoop loop = new EventLoop();
+      story.begin(loop::seconds);
+      try (SimulatedNode node = new SimulatedNode(loop, directory, BindingStore.LEVEL_SUPPORTED);
+          loop) {
+        return new DayRunner(day, directory, loop, node, story).play();
+      } finally {
+        DurableFiles.delete(directory);
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot use a temporary directory", e);
+    }
+  }
+
+  // On a disk, the store and the feeders would spend most of the day in fsync.
+  private static Path createDirectory() throws IOException {
+    Path memory = Path.of("/dev/shm");
+    Path parent = Files.isWritable(memory) ? memory : Path.of(System.getProperty("java.io.tmpdir"));
+    return Files.createTempDirectory(parent, "bindery-day-");
+  }
+
+  private Scores play() {
+    try {
+      site.startKea(day);
+      for (Event event : day.events()) {
+        if (event.kind().frequency() == Frequency.AT_START) {
+          apply(event);
+        } else if (!event.isOfClient()) {
+          site.agenda().after(event.time(), () -> apply(event));
+        }
+      }
+      site.startFeeders();
+      for (int now = 0; now <= day.seconds(); now += Day.BEAT) {
+        playBeat(now);
+      }
+    } catch (RuntimeException e) {
+      loop.reportFailure("the day", e);
+    }
+    loop.failures().stream().findFirst().ifPresent(judge::countCrash);
+    return judge.scores();
+  }
+
+  private void apply(Event event) {
+    site.story().addEvent(event.describe());
+    event.kind().apply(site, event);
+  }
+
+  private void playBeat(int now) {
+    catchUpWith(now);
+    boolean hasOperated = site.agenda().runDue();
+    playClients(now);
+    if (hasOperated || hasKeaWritten) {
+      loop.runDue(loop.millis() + REACTION_MILLIS);
+    }
+    hasKeaWritten = false;
+    for (int i = 0; hasOperated && i < SLOW_REACTIONS; i++) {
+      node.runJobs();
+      loop.runDue(loop.millis() + SLOW_REACTION_MILLIS);
+    }
+    site.hosts().forEach(host -> host.afterBeat(promises));
+    node.runJobs();
+    judge.sample(site.links(), now, now + Day.BEAT > day.seconds());
+  }
+
+  private void catchUpWith(int now) {
+    long beatMillis = now * 1_000L;
+    long firstMillis = beatMillis - (Day.BEAT - 1) * 1_000L;
+    for (long time = firstMillis; now > 0 && time < beatMillis; time += OBSERVATION_MILLIS) {
+      loop.skipTo(time);
+      node.observeFeeders();
+    }
+    loop.skipTo(beatMillis);
+    site.agenda().moveTo(now);
+    site.hosts().forEach(Host::beforeBeat);
+    loop.runDue(beatMillis);
+  }
+
+  private void playClients(int now) {
+    for (Event event : day.events()) {
+      if (event.time() == now && event.isOfClient()) {
+        apply(event);
+      }
+    }
+    site.clients().askIfDue();
+    for (Host host : site.hosts()) {
+      if (host.kea().isRunning()) {
+        host.kea().reclaim();
+        hasKeaWritten |= host.kea().cleanUpIfDue();
+      }
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package bindery.simulator.judge;
+
+import bindery.model.DhcpTime;
+import bindery.model.Ipv6Prefix;
+import bindery.simulator.kea.Lease;
+import bindery.simulator.time.EventLoop;
+import bindery.store.StoreView;
+import bindery.store.history.LeaseTimeline;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Judges who history says held each prefix, in the middle of each sample since the start of the
+ * day. History may be unknown. Where it is certain, it must be right whenever it is asked.
+ */
+final class HistoryJudge {
+  private static final int STEP = Judge.SAMPLE_SECONDS;
+  private static final long DAY_START = DhcpTime.ofUnixSeconds(EventLoop.START_SECONDS);
+  // Besides these two, a holder is a client's number.
+  private static final int NOBODY = 0;
+  private static final int UNKNOWN = -1;
+
+  private final Promises promises;
+  private final Tally tally;
+  // By prefix, the samples for which an answer has been right, or wrong.
+  private final Map<Integer, BitSet> wasRight = new HashMap<>();
+  private final Map<Integer, BitSet> wasWrong = new HashMap<>();
+  private int askedSamples;
+
+  HistoryJudge(Promises promises, Tally tally) {
+    this.promises = promises;
+    this.tally = tally;
+  }
+
+  int askedSamples() {
+    return askedSamples;
+  }
+
+  /**
+   * Judges all prefixes. Unknown times count only at the end of the day, because they can shrink.
+   */
+  void judge(StoreView view, int now, boolean isEndOfDay) {
+    for (int prefix : promises.prefixes()) {
+      LeaseTimeline timeline =
+          view.timeline(
+              Ipv6Prefix.parse(Lease.address(prefix) + "/56"), DAY_START, DAY_START + now);
+      int[] holders = readHolders(timeline, now);
+      judgeCertain(prefix, holders, now);
+      if (isEndOfDay) {
+        countUnknown(prefix, holders, timeline);
+        askedSamples += holders.length;
+      }
+    }
+  }
+
+  private static int timeOf(int sample) {
+    return sample * STEP + STEP / 2;
+  }
+
+  private static int[] readHolders(LeaseTimeline timeline, int now) {
+    int[] holders = new int[now / STEP];
+    for (LeaseTimeline.Period period : timeline.periods()) {
+      int client = Lease.numberOf(period.binding().client().octets().toArray());
+      fill(holders, period.since() - DAY_START, period.until() - DAY_START, client);
+    }
+    timeline
+        .unknown()
+        .forEach(
+            span -> fill(holders, span.since() - DAY_START, span.until() - DAY_START, UNKNOWN));
+    return holders;
+  }
+
+  private static void fill(int[] holders, long since, long until, int holder) {
+    for (int sample = 0; sample < holders.length && timeOf(sample) <= until; sample++) {
+      if (timeOf(sample) >= since) {
+        holders[sample] = holder;
+      }
+    }
+  }
+
+  private void judgeCertain(int prefix, int[] holders, int now) {
+    BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
+    BitSet wrong = wasWrong.computeIfAbsent(prefix, unused -> new BitSet());
+    for (int sample = 0; sample < holders.length; sample++) {
+      int holder = holders[sample];
+      int time = timeOf(sample);
+      if (holder == UNKNOWN) {
+        continue;
+      }
+      Optional<Score> error =
+          holder == NOBODY
+              ? checkNobody(prefix, time, now)
+              : checkHolder(prefix, holder, time, now);
+      if (error.isEmpty()) {
+        right.set(sample);
+      } else if (!wrong.get(sample)) {
+        wrong.set(sample);
+        tally.count(error.get(), prefix, () -> describeError(prefix, holder, time));
+      }
+    }
+  }
+
+  /** Accepts "nobody" unless a customer used the prefix, within one sample of tolerance. */
+  private Optional<Score> checkNobody(int prefix, int time, int askedAt) {
+    for (Promise promise : promises.of(prefix)) {
+      if (promise.isCustomer && promise.since + STEP <= time && time <= promise.usedUntil - STEP) {
+        boolean wasReadable = promise.readableSince <= askedAt && time <= promise.readableUntil;
+        return Optional.of(wasReadable ? Score.WRONG_NOBODY : Score.WRONG_UNFED);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Optional<Score> checkHolder(int prefix, int holder, int time, int askedAt) {
+    if (promises.find(prefix, holder, time).isPresent()) {
+      return Optional.empty();
+    }
+    boolean wasEndReadable = true;
+    for (Promise promise : promises.of(prefix)) {
+      if (promise.client == holder && promise.since <= time) {
+        wasEndReadable = promise.releaseReadableSince <= askedAt;
+      }
+    }
+    return Optional.of(wasEndReadable ? Score.WRONG_HOLDER : Score.WRONG_UNFED);
+  }
+
+  private String describeError(int prefix, int holder, int time) {
+    return "History says that %s held %s/56 at %s. Kea had granted it to %s"
+        .formatted(
+            holder == NOBODY ? "nobody" : "client " + holder,
+            Lease.address(prefix),
+            Story.time(time),
+            promises.of(prefix).stream()
+                .map(
+                    each ->
+                        "client %s from %s to %s"
+                            .formatted(
+                                each.client, Story.time(each.since), Story.time(each.validUntil)))
+                .collect(Collectors.joining(", and to ")));
+  }
+
+  private void countUnknown(int prefix, int[] holders, LeaseTimeline timeline) {
+    BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
+    for (int sample = 0; sample < holders.length; sample++) {
+      if (holders[sample] == UNKNOWN) {
+        var unused = tally.count(Score.UNKNOWN, prefix);
+        int time = timeOf(sample);
+        if (right.get(sample)) {
+          tally.count(Score.FORGOTTEN, prefix, () -> describeForgotten(prefix, time, timeline));
+        }
+      }
+    }
+  }
+
+  private static String describeForgotten(int prefix, int time, LeaseTimeline timeline) {
+    return "History knew who held %s/56 at %s. Now it is unknown %s"
+        .formatted(
+            Lease.address(prefix),
+            Story.time(time),
+            timeline.unknown().stream()
+                .filter(
+                    span -> span.since() <= DAY_START + time && DAY_START + time <= span.until())
+                .map(
+                    span ->
+                        "from %s to %s, for the reason %s"
+                            .formatted(
+                                Story.time(span.since() - DAY_START),
+                                Story.time(span.until() - DAY_START),
+                                span.reason()))
+                .collect(Collectors.joining(", and ")));
+  }
+}

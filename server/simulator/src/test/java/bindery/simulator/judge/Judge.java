@@ -1,0 +1,81 @@
+package bindery.simulator.judge;
+
+import bindery.admin.health.SourceWarning;
+import bindery.simulator.cluster.SimulatedNode;
+import bindery.store.StoreView;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Samples the node's warnings, routes and history during a day, and sums up the {@link Score}s. */
+public final class Judge {
+  /** The time between two samples, in seconds. */
+  public static final int SAMPLE_SECONDS = 30;
+
+  private static final int HISTORY_INTERVAL_SECONDS = 900;
+
+  private final SimulatedNode node;
+  private final boolean isCalm;
+  private final Story story;
+  private final Tally tally;
+  private final RouteJudge routes;
+  private final HistoryJudge history;
+  private Set<String> warnings = Set.of();
+
+  /**
+   * Creates the judge of one day.
+   *
+   * @param isCalm whether nothing happens that justifies a warning
+   */
+  public Judge(SimulatedNode node, Promises promises, boolean isCalm, Story story) {
+    this.node = node;
+    this.isCalm = isCalm;
+    this.story = story;
+    tally = new Tally(story);
+    routes = new RouteJudge(node, promises, tally);
+    history = new HistoryJudge(promises, tally);
+  }
+
+  /** Takes a sample of the links from 1 to {@code links}. A node that is down is not judged. */
+  public void sample(int links, int now, boolean isEndOfDay) {
+    if (!node.isUp()) {
+      return;
+    }
+    List<SourceWarning> current = node.warnings();
+    describeChanges(current);
+    if (isCalm && !current.isEmpty()) {
+      tally.count(Score.NOISE, Tally.WHOLE_SOURCE, () -> "The day is calm, but has a warning");
+    }
+    boolean isWarned = !current.isEmpty();
+    for (int link = 1; link <= links; link++) {
+      var unused = routes.judge(link, isWarned, now);
+    }
+    if (isEndOfDay || now % HISTORY_INTERVAL_SECONDS == 0) {
+      try (StoreView view = node.view()) {
+        history.judge(view, now, isEndOfDay);
+      }
+    }
+  }
+
+  private void describeChanges(List<SourceWarning> current) {
+    Set<String> names = new TreeSet<>();
+    for (SourceWarning warning : current) {
+      String name = warning.kind().label();
+      if (names.add(name) && !warnings.contains(name)) {
+        story.addReaction("bindery health warns " + name + ": " + warning.cause());
+      }
+    }
+    warnings.stream()
+        .filter(name -> !names.contains(name))
+        .forEach(name -> story.addReaction("The warning " + name + " ends"));
+    warnings = names;
+  }
+
+  public void countCrash(String description) {
+    tally.countFault(Score.CRASH, description);
+  }
+
+  public Scores scores() {
+    return tally.toScores(history.askedSamples());
+  }
+}

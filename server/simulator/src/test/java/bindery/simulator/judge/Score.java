@@ -1,0 +1,52 @@
+package bindery.simulator.judge;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+
+/** Lists what the judge counts, in minutes for each prefix unless stated. Less is better. */
+public enum Score {
+  /** A route is missing or wrong. Its server has the lease, and a feeder could read it. */
+  LOST_SILENT,
+  LOST_WARNED,
+  /** A feeder could read the lease, but its server has lost it, or has let it expire early. */
+  DROPPED_SILENT,
+  DROPPED_WARNED,
+  /** No feeder could read the lease. Only the lack of a warning is Bindery's fault. */
+  UNFED_SILENT,
+  UNFED_WARNED,
+  /** Two customers were promised the prefix, and the other one has the route. */
+  DOUBLE,
+  /** The answer has a route that no client was promised. */
+  SURPLUS,
+  /** The query for a link fails. It is counted once for each link. */
+  REFUSED,
+  /** History is certain that a client held the prefix, and that is wrong. */
+  WRONG_HOLDER,
+  /** History is certain that nobody held a customer's prefix. */
+  WRONG_NOBODY,
+  /** History is certain and wrong, and no feeder could read the grant or the Release in time. */
+  WRONG_UNFED,
+  /** History was certain and right, and is unknown at the end of the day. */
+  FORGOTTEN,
+  /** History is unknown at the end of the day. */
+  UNKNOWN,
+  /** A calm day has a warning. It is counted once for the source. */
+  NOISE,
+  /** An exception has ended a task of the product or of the simulator. */
+  CRASH;
+
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** Returns the score with this label, or throws {@link IllegalArgumentException}. */
+  public static Score parse(String label) {
+    List<String> labels = Arrays.stream(values()).map(Score::label).toList();
+    if (!labels.contains(label)) {
+      throw new IllegalArgumentException(
+          "unknown score \"%s\" (expected one of %s)".formatted(label, String.join(", ", labels)));
+    }
+    return values()[labels.indexOf(label)];
+  }
+}

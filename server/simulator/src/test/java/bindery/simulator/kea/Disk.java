@@ -1,0 +1,105 @@
+package bindery.simulator.kea;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Changes the real files of one simulated host, and dates them by that host's clock. It throws
+ * {@link UncheckedIOException}.
+ *
+ * <p>Feeders recognize a file by its inode number. Some file systems reuse those numbers, which
+ * would make runs differ, so a removed file only moves to an attic.
+ */
+public final class Disk {
+  private final Path root;
+  private final Path attic;
+  private final InstantSource clock;
+  private int atticFiles;
+
+  private interface Operation<T> {
+    T run() throws IOException;
+  }
+
+  public Disk(Path directory, InstantSource clock) {
+    root = unchecked(() -> Files.createDirectories(directory.resolve("root")));
+    attic = unchecked(() -> Files.createDirectories(directory.resolve("attic")));
+    this.clock = clock;
+  }
+
+  private static <T> T unchecked(Operation<T> operation) {
+    try {
+      return operation.run();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns a directory of this disk, and creates it if needed. */
+  public Path directory(String name) {
+    return unchecked(() -> Files.createDirectories(root.resolve(name)));
+  }
+
+  static String read(Path file) {
+    return unchecked(() -> Files.readString(file));
+  }
+
+  void append(Path file, String text) {
+    write(file, text, StandardOpenOption.APPEND);
+  }
+
+  /** Writes a new file, with a new inode. */
+  public void replace(Path file, String text) {
+    remove(file);
+    write(file, text, StandardOpenOption.CREATE_NEW);
+  }
+
+  private void write(Path file, String text, StandardOpenOption mode) {
+    unchecked(
+        () ->
+            Files.writeString(
+                file, text, StandardOpenOption.CREATE, StandardOpenOption.WRITE, mode));
+    unchecked(() -> Files.setLastModifiedTime(file, FileTime.from(clock.instant())));
+  }
+
+  void remove(Path file) {
+    if (Files.exists(file)) {
+      unchecked(() -> Files.move(file, newAtticPath()));
+    }
+  }
+
+  private Path newAtticPath() {
+    return attic.resolve(Integer.toString(atticFiles++));
+  }
+
+  /** Takes a snapshot, and returns the action that reverts to it. Files keep their inodes. */
+  Runnable snapshot() {
+    List<Runnable> restores = new ArrayList<>();
+    for (Path file : listFiles()) {
+      Path inode = unchecked(() -> Files.createLink(newAtticPath(), file));
+      String text = read(file);
+      restores.add(
+          () -> {
+            unchecked(() -> Files.createLink(file, inode));
+            write(file, text, StandardOpenOption.TRUNCATE_EXISTING);
+          });
+    }
+    return () -> {
+      listFiles().forEach(this::remove);
+      restores.forEach(Runnable::run);
+    };
+  }
+
+  private List<Path> listFiles() {
+    try (Stream<Path> paths = unchecked(() -> Files.walk(root))) {
+      return paths.filter(Files::isRegularFile).toList();
+    }
+  }
+}

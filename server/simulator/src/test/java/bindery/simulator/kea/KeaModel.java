@@ -1,0 +1,364 @@
+package bindery.simulator.kea;
+
+import bindery.simulator.kea.Lease.State;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Models one Kea 3 server with a lease file, the iterative allocator, one prefix for each client,
+ * and no lease cache. It writes real files, for a real feeder to read.
+ */
+public final class KeaModel {
+  /** A client's hint if it has no prefix. */
+  public static final int NO_HINT = -1;
+
+  private static final String LEASE_FILE = "kea-leases6.csv";
+  // In the order in which Kea loads them. The first is the result of the last cleanup.
+  private static final List<String> LEASE_FILES = List.of(LEASE_FILE + ".2", LEASE_FILE);
+  private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(30);
+
+  private final Disk disk;
+  private final InstantSource clock;
+  private final LongSupplier uptimeMillis;
+  private final Path configFile;
+  private final TreeMap<Integer, Lease> leases = new TreeMap<>();
+  private final Map<Integer, Integer> nextIndexByLink = new HashMap<>();
+  private final List<Consumer<Lease>> rowListeners = new ArrayList<>();
+  private final List<Consumer<HaUpdate>> updateListeners = new ArrayList<>();
+  private KeaSettings settings;
+  private Path leaseDirectory;
+  private int moves;
+  private boolean isRunning;
+  private long startedMillis;
+  private long reloadedMillis;
+  private long nextCleanupMillis;
+
+  /**
+   * Writes the configuration of a stopped server without leases.
+   *
+   * @param clock the host's wall clock, which may be wrong
+   * @param uptimeMillis the host's monotonic clock
+   */
+  public KeaModel(KeaSettings settings, Disk disk, InstantSource clock, LongSupplier uptimeMillis) {
+    this.settings = settings;
+    this.disk = disk;
+    this.clock = clock;
+    this.uptimeMillis = uptimeMillis;
+    configFile = disk.directory("etc").resolve("kea-dhcp6.conf");
+    leaseDirectory = disk.directory("kea");
+    writeConfig();
+  }
+
+  /** Calls a listener for each row that the server appends to its lease file. */
+  public void onRow(Consumer<Lease> listener) {
+    rowListeners.add(listener);
+  }
+
+  /** Calls a listener for each update that the server would send to an HA peer. */
+  public void onUpdate(Consumer<HaUpdate> listener) {
+    updateListeners.add(listener);
+  }
+
+  public Path configFile() {
+    return configFile;
+  }
+
+  public Path leaseFile() {
+    return leaseDirectory.resolve(LEASE_FILE);
+  }
+
+  /** Returns the environment variables that locate Kea's other files. */
+  public Map<String, String> variables() {
+    String directory = disk.directory("run").toString();
+    return Map.of("KEA_DHCP_DATA_DIR", directory, "KEA_PIDFILE_DIR", directory);
+  }
+
+  public KeaSettings settings() {
+    return settings;
+  }
+
+  /** Returns the time by the host's clock, in seconds since 1970. */
+  public long now() {
+    return clock.instant().getEpochSecond();
+  }
+
+  public boolean isRunning() {
+    return isRunning;
+  }
+
+  long secondsSinceStart() {
+    return (uptimeMillis.getAsLong() - startedMillis) / 1_000;
+  }
+
+  long secondsSinceReload() {
+    return (uptimeMillis.getAsLong() - reloadedMillis) / 1_000;
+  }
+
+  /** Returns the leases in all states, by prefix. A stopped server has those of its files. */
+  public NavigableMap<Integer, Lease> leases() {
+    return Collections.unmodifiableNavigableMap(leases);
+  }
+
+  /** Returns whether this is the server's version of the lease, and has not expired there. */
+  public boolean holds(Lease lease) {
+    return lease.equals(leases.get(lease.prefix())) && lease.isLive(now());
+  }
+
+  // Starting and stopping
+
+  /** Starts the server, unless it is running. */
+  public void start() {
+    if (!isRunning) {
+      isRunning = true;
+      startedMillis = uptimeMillis.getAsLong();
+      nextCleanupMillis = startedMillis + CLEANUP_INTERVAL.toMillis();
+      loadConfig();
+    }
+  }
+
+  public void stop() {
+    isRunning = false;
+  }
+
+  private void writeConfig() {
+    disk.replace(configFile, settings.toJson(leaseFile()).toString());
+  }
+
+  private void loadConfig() {
+    reloadedMillis = uptimeMillis.getAsLong();
+    disk.replace(disk.directory("run").resolve("kea-dhcp6-serverid"), "00:02:00:00:7e:d9:01");
+    if (!Files.exists(leaseFile())) {
+      disk.append(leaseFile(), Lease.CSV_HEADER);
+    }
+    nextIndexByLink.clear();
+    loadLeases();
+  }
+
+  private void loadLeases() {
+    leases.clear();
+    for (String name : LEASE_FILES) {
+      Path file = leaseDirectory.resolve(name);
+      if (Files.exists(file)) {
+        Disk.read(file)
+            .lines()
+            .skip(1)
+            .map(Lease::parseCsvRow)
+            .forEach(
+                row -> leases.compute(row.prefix(), (key, old) -> row.valid() > 0 ? row : null));
+      }
+    }
+  }
+
+  // Serving clients
+
+  /**
+   * Answers a Request, Renew or Rebind with the client's lease, its hint, or the next free prefix.
+   *
+   * @return empty if the link has no subnet, or its pool is full
+   */
+  public Optional<Lease> grant(int client, int link, int hint, int port) {
+    if (link > settings.links()) {
+      return Optional.empty();
+    }
+    int first = link * Lease.PREFIXES_PER_LINK;
+    Optional<Lease> granted =
+        leases.subMap(first, first + Lease.PREFIXES_PER_LINK).values().stream()
+            .filter(lease -> lease.client() == client)
+            .map(Lease::prefix)
+            .findFirst()
+            .or(() -> Optional.of(hint).filter(prefix -> prefix != NO_HINT && isFree(prefix)))
+            .or(() -> findFreePrefix(link))
+            .map(
+                prefix ->
+                    new Lease(prefix, client, now(), settings.lifetime(), State.ASSIGNED, port));
+    granted.ifPresent(lease -> commit(new HaUpdate(lease, false)));
+    return granted;
+  }
+
+  private Optional<Integer> findFreePrefix(int link) {
+    for (int tried = 0; tried < settings.poolSize(); tried++) {
+      int index = nextIndexByLink.merge(link, 1, Integer::sum) - 1;
+      int prefix = link * Lease.PREFIXES_PER_LINK + index % settings.poolSize();
+      if (isFree(prefix)) {
+        return Optional.of(prefix);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean isFree(int prefix) {
+    Lease lease = leases.get(prefix);
+    return lease == null || !lease.isLive(now());
+  }
+
+  /** Answers a Release, and returns the row that ends the lease; empty if the client has none. */
+  public Optional<Lease> release(int client, int prefix) {
+    Lease lease = leases.get(prefix);
+    if (lease == null || lease.client() != client || lease.state() != State.ASSIGNED) {
+      return Optional.empty();
+    }
+    HaUpdate update =
+        settings.hasAffinity()
+            ? new HaUpdate(
+                new Lease(prefix, client, lease.cltt(), 0, State.RELEASED, lease.port()), false)
+            : new HaUpdate(lease, true);
+    commit(update);
+    return Optional.of(update.row());
+  }
+
+  private void commit(HaUpdate update) {
+    apply(update);
+    updateListeners.forEach(listener -> listener.accept(update));
+  }
+
+  private void store(Lease lease) {
+    leases.put(lease.prefix(), lease);
+    appendRow(lease);
+  }
+
+  private void delete(int prefix) {
+    Lease lease = leases.remove(prefix);
+    if (lease != null) {
+      appendRow(lease.asDeletion());
+    }
+  }
+
+  private void appendRow(Lease row) {
+    disk.append(leaseFile(), row.toCsvRow());
+    rowListeners.forEach(listener -> listener.accept(row));
+  }
+
+  // Working with a partner
+
+  /** Applies an update, whatever the version that this server has. */
+  public void apply(HaUpdate update) {
+    if (update.isDeletion()) {
+      delete(update.lease().prefix());
+    } else {
+      store(update.lease());
+    }
+  }
+
+  /** Takes the partner's leases that this server lacks or has in an older version. Deletes none. */
+  public void synchronizeFrom(KeaModel partner) {
+    for (Lease theirs : partner.leases.values()) {
+      Lease own = leases.get(theirs.prefix());
+      if (own == null || own.cltt() < theirs.cltt()) {
+        store(theirs);
+      }
+    }
+  }
+
+  // Timers
+
+  /** Reclaims the expired leases, and deletes those that were reclaimed long enough ago. */
+  public void reclaim() {
+    long now = now();
+    long holdSeconds = settings.hasAffinity() ? KeaSettings.AFFINITY_SECONDS : 0;
+    for (Lease lease : List.copyOf(leases.values())) {
+      if (lease.state() != State.RECLAIMED && lease.expire() < now) {
+        store(
+            new Lease(
+                lease.prefix(),
+                lease.client(),
+                lease.cltt(),
+                lease.valid(),
+                State.RECLAIMED,
+                Lease.NO_PORT));
+      } else if (lease.state() == State.RECLAIMED && lease.expire() + holdSeconds < now) {
+        delete(lease.prefix());
+      }
+    }
+  }
+
+  /** Does the work of {@code kea-lfc} twice an hour, in one step. Returns whether it has. */
+  public boolean cleanUpIfDue() {
+    if (uptimeMillis.getAsLong() < nextCleanupMillis) {
+      return false;
+    }
+    nextCleanupMillis += CLEANUP_INTERVAL.toMillis();
+    String rows =
+        leases.values().stream()
+            .filter(lease -> lease.valid() > 0)
+            .map(Lease::toCsvRow)
+            .collect(Collectors.joining());
+    disk.replace(leaseDirectory.resolve(LEASE_FILES.get(0)), Lease.CSV_HEADER + rows);
+    disk.replace(leaseFile(), Lease.CSV_HEADER);
+    return true;
+  }
+
+  // What an operator does
+
+  /** Deletes all leases, as {@code lease6-wipe} does. */
+  public void wipe() {
+    List.copyOf(leases.keySet()).forEach(this::delete);
+  }
+
+  /** Sets the number of subnets in the file, and reloads a running server. */
+  public void configureLinks(int count) {
+    settings = settings.withLinks(count);
+    writeConfig();
+    if (isRunning) {
+      loadConfig();
+    }
+  }
+
+  /** Stops the server, copies its lease files to a new directory, and configures that one. */
+  public void moveLeaseFiles() {
+    Path oldDirectory = leaseDirectory;
+    leaseDirectory = disk.directory("kea-" + ++moves);
+    writeConfig();
+    copyLeaseFiles(oldDirectory);
+  }
+
+  /** Stops the server, and replaces its lease files with copies of another server's. */
+  public void copyLeaseFilesFrom(KeaModel other) {
+    copyLeaseFiles(other.leaseDirectory);
+  }
+
+  /** Stops the server, and deletes its lease files. */
+  public void deleteLeaseFiles() {
+    stop();
+    LEASE_FILES.forEach(name -> disk.remove(leaseDirectory.resolve(name)));
+    leases.clear();
+  }
+
+  private void copyLeaseFiles(Path from) {
+    deleteLeaseFiles();
+    for (String name : LEASE_FILES) {
+      if (Files.exists(from.resolve(name))) {
+        disk.replace(leaseDirectory.resolve(name), Disk.read(from.resolve(name)));
+      }
+    }
+    loadLeases();
+  }
+
+  /**
+   * Takes a snapshot of the host's disk. The returned action stops the server and reverts to it.
+   */
+  public Runnable snapshot() {
+    Runnable revertDisk = disk.snapshot();
+    KeaSettings savedSettings = settings;
+    Path savedDirectory = leaseDirectory;
+    return () -> {
+      stop();
+      revertDisk.run();
+      settings = savedSettings;
+      leaseDirectory = savedDirectory;
+      loadLeases();
+    };
+  }
+}
