@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,17 @@ import java.util.stream.Collectors;
 /**
  * Models one Kea 3 server with a lease file, the iterative allocator, one prefix for each client,
  * and no lease cache. It writes real files, for a real feeder to read.
+ *
+ * <p>It differs from Kea in these known ways:
+ *
+ * <ul>
+ *   <li>A client can have two leases on a link after a pair has synchronized. Kea then extends and
+ *       returns both. The model extends only one, and prefers the hint.
+ *   <li>The row that deletes a reclaimed lease has a preferred lifetime of 0. Kea keeps the old
+ *       one.
+ *   <li>Leases that expire in the same second are reclaimed and deleted in the order of their
+ *       prefixes. Kea uses the order of their last changes.
+ * </ul>
  */
 public final class KeaModel {
   /** A client's hint if it has no prefix. */
@@ -41,6 +53,7 @@ public final class KeaModel {
   private KeaSettings settings;
   private Path leaseDirectory;
   private int moves;
+  private int configLoads;
   private boolean isRunning;
   private long startedMillis;
   private long reloadedMillis;
@@ -99,6 +112,11 @@ public final class KeaModel {
     return isRunning;
   }
 
+  /** Counts the starts and reloads. Each one restarts the HA state machine. */
+  int configLoads() {
+    return configLoads;
+  }
+
   long secondsSinceStart() {
     return (uptimeMillis.getAsLong() - startedMillis) / 1_000;
   }
@@ -138,6 +156,7 @@ public final class KeaModel {
   }
 
   private void loadConfig() {
+    configLoads++;
     reloadedMillis = uptimeMillis.getAsLong();
     disk.replace(disk.directory("run").resolve("kea-dhcp6-serverid"), "00:02:00:00:7e:d9:01");
     if (!Files.exists(leaseFile())) {
@@ -165,7 +184,9 @@ public final class KeaModel {
   // Serving clients
 
   /**
-   * Answers a Request, Renew or Rebind with the client's lease, its hint, or the next free prefix.
+   * Answers a client with its own lease in any state, its hint, or the next free prefix. A call
+   * with a hint is a Renew or Rebind. A call without one is a Request, for which Kea keeps the
+   * relay data of the client's own lease, even if it is outdated or missing.
    *
    * @return empty if the link has no subnet, or its pool is full
    */
@@ -173,19 +194,36 @@ public final class KeaModel {
     if (link > settings.links()) {
       return Optional.empty();
     }
-    int first = link * Lease.PREFIXES_PER_LINK;
+    Optional<Lease> own = findOwnLease(client, link, hint);
+    boolean isRequest = hint == NO_HINT;
+    int storedPort = isRequest ? own.map(Lease::port).orElse(port) : port;
     Optional<Lease> granted =
-        leases.subMap(first, first + Lease.PREFIXES_PER_LINK).values().stream()
-            .filter(lease -> lease.client() == client)
-            .map(Lease::prefix)
-            .findFirst()
-            .or(() -> Optional.of(hint).filter(prefix -> prefix != NO_HINT && isFree(prefix)))
+        own.map(Lease::prefix)
+            .or(() -> Optional.of(hint).filter(prefix -> isInPool(prefix, link) && isFree(prefix)))
             .or(() -> findFreePrefix(link))
             .map(
                 prefix ->
-                    new Lease(prefix, client, now(), settings.lifetime(), State.ASSIGNED, port));
-    granted.ifPresent(lease -> commit(new HaUpdate(lease, false)));
+                    new Lease(
+                        prefix, client, now(), settings.lifetime(), State.ASSIGNED, storedPort));
+    granted.ifPresent(
+        lease -> {
+          if (!isRequest && own.isEmpty() && leases.containsKey(lease.prefix())) {
+            store(lease); // Kea first reuses the other client's ended lease, and then extends it
+          }
+          commit(new HaUpdate(lease, false));
+        });
     return granted;
+  }
+
+  private Optional<Lease> findOwnLease(int client, int link, int hint) {
+    int first = link * Lease.PREFIXES_PER_LINK;
+    return leases.subMap(first, first + Lease.PREFIXES_PER_LINK).values().stream()
+        .filter(lease -> lease.client() == client)
+        .min(Comparator.comparing(lease -> lease.prefix() != hint));
+  }
+
+  private boolean isInPool(int prefix, int link) {
+    return Lease.linkOf(prefix) == link && prefix % Lease.PREFIXES_PER_LINK < settings.poolSize();
   }
 
   private Optional<Integer> findFreePrefix(int link) {
@@ -199,15 +237,19 @@ public final class KeaModel {
     return Optional.empty();
   }
 
+  // A released lease counts as expired only after the second of its last grant.
   private boolean isFree(int prefix) {
     Lease lease = leases.get(prefix);
-    return lease == null || !lease.isLive(now());
+    return lease == null || lease.expire() < now();
   }
 
-  /** Answers a Release, and returns the row that ends the lease; empty if the client has none. */
+  /**
+   * Answers a Release, and returns the row that ends the lease; empty if the client has none. Kea
+   * also releases a lease that has already ended.
+   */
   public Optional<Lease> release(int client, int prefix) {
     Lease lease = leases.get(prefix);
-    if (lease == null || lease.client() != client || lease.state() != State.ASSIGNED) {
+    if (lease == null || lease.client() != client) {
       return Optional.empty();
     }
     HaUpdate update =
@@ -268,8 +310,10 @@ public final class KeaModel {
   public void reclaim() {
     long now = now();
     long holdSeconds = settings.hasAffinity() ? KeaSettings.AFFINITY_SECONDS : 0;
-    for (Lease lease : List.copyOf(leases.values())) {
-      if (lease.state() != State.RECLAIMED && lease.expire() < now) {
+    List<Lease> byExpiry = new ArrayList<>(leases.values());
+    byExpiry.sort(Comparator.comparingLong(Lease::expire));
+    for (Lease lease : byExpiry) {
+      if (lease.state() != State.RECLAIMED && lease.expire() <= now) {
         store(
             new Lease(
                 lease.prefix(),
@@ -278,7 +322,7 @@ public final class KeaModel {
                 lease.valid(),
                 State.RECLAIMED,
                 Lease.NO_PORT));
-      } else if (lease.state() == State.RECLAIMED && lease.expire() + holdSeconds < now) {
+      } else if (lease.state() == State.RECLAIMED && lease.expire() + holdSeconds <= now) {
         delete(lease.prefix());
       }
     }
@@ -302,9 +346,10 @@ public final class KeaModel {
 
   // What an operator does
 
-  /** Deletes all leases, as {@code lease6-wipe} does. */
+  /** Deletes the leases of the configured subnets, as {@code lease6-wipe} does. */
   public void wipe() {
-    List.copyOf(leases.keySet()).forEach(this::delete);
+    int end = (settings.links() + 1) * Lease.PREFIXES_PER_LINK;
+    List.copyOf(leases.headMap(end).keySet()).forEach(this::delete);
   }
 
   /** Sets the number of subnets in the file, and reloads a running server. */

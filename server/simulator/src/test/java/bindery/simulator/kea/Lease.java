@@ -73,8 +73,9 @@ public record Lease(int prefix, int client, long cltt, long valid, State state, 
     return ((id[id.length - 2] & 0xff) << 8) | (id[id.length - 1] & 0xff);
   }
 
+  /** Returns a DUID-EN. From a DUID-LL, Kea would also derive and store a hardware address. */
   public static String duid(int client) {
-    return "00:03:00:01:02:00:00:00:"
+    return "00:02:00:00:7e:d9:00:00:"
         + COLON_HEX.formatHex(new byte[] {(byte) (client >> 8), (byte) client});
   }
 
