@@ -98,8 +98,10 @@ public final class Disk {
   }
 
   private List<Path> listFiles() {
-    try (Stream<Path> paths = unchecked(() -> Files.walk(root))) {
+    try (Stream<Path> paths = Files.walk(root)) {
       return paths.filter(Files::isRegularFile).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 }
