@@ -10,6 +10,7 @@ import bindery.apiclient.FeederChecker;
 import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
+import bindery.base.TestSchedulers;
 import bindery.cli.CommandRun;
 import bindery.feeder.AckListener;
 import bindery.feeder.FeedOptions;
@@ -290,15 +291,15 @@ final class RunningFeederTest {
     FeederChecker checker = FeederChecker.of(servers, TIMEOUT);
     FeederNameGuard guard =
         new FeederNameGuard(checker, source, "live", Path.of("state"), FeederEnvironment.system());
-    FeederLifecycle lifecycle = new FeederLifecycle(servers, FeedOptions.DEFAULT, guard);
+    Scheduler firstEpoch = TestSchedulers.withClocks(() -> 1, System::nanoTime);
+    FeederLifecycle lifecycle =
+        new FeederLifecycle(servers, FeedOptions.DEFAULT.withScheduler(firstEpoch), guard);
     SourceWatcher watcher =
         new SourceWatcher(checker, lifecycle, InstantSource.system(), time -> true, ids -> {});
     try (BackgroundRunner runner = new BackgroundRunner("idle-feeder")) {
       var unused =
           runner.schedule(
-              "feed",
-              Duration.ZERO,
-              () -> lifecycle.run(new IdleFeeder(), OptionalLong.empty(), () -> 1));
+              "feed", Duration.ZERO, () -> lifecycle.run(new IdleFeeder(), OptionalLong.empty()));
       await().atMost(TIMEOUT).until(guard::holdsName);
       FeederId serving =
           new FeederId(
