@@ -1,6 +1,7 @@
 package bindery.simulator.cluster;
 
 import bindery.simulator.time.Program;
+import bindery.v1.FeedRequest;
 import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -40,10 +41,12 @@ final class NodeCall<Q, R> extends ClientCall<Q, R> {
     }
   }
 
-  private void sendToServer(Runnable message) {
-    if (channel.isUp() && !isCancelled && !isClosed) {
-      deliver(node.program(), channel.context().wrap(message));
-    }
+  private boolean reachesServer() {
+    return channel.isUp() && !isCancelled && !isClosed;
+  }
+
+  private void deliverToServer(Runnable message) {
+    deliver(node.program(), channel.context().wrap(message));
   }
 
   private void closeAtClient(Status status) {
@@ -80,17 +83,23 @@ final class NodeCall<Q, R> extends ClientCall<Q, R> {
     }
     var handler =
         (ServerCallHandler<Q, R>) node.method(method.getFullMethodName()).getServerCallHandler();
-    sendToServer(() -> server = handler.startCall(new ServerEnd(), headers));
+    deliverToServer(() -> server = handler.startCall(new ServerEnd(), headers));
   }
 
   @Override
+  @SuppressWarnings("unchecked") // a FeedRequest stays one
   public void sendMessage(Q message) {
-    sendToServer(() -> server.onMessage(message));
+    if (reachesServer()) {
+      Q passed = message instanceof FeedRequest request ? (Q) channel.pass(request) : message;
+      deliverToServer(() -> server.onMessage(passed));
+    }
   }
 
   @Override
   public void halfClose() {
-    sendToServer(() -> server.onHalfClose());
+    if (reachesServer()) {
+      deliverToServer(() -> server.onHalfClose());
+    }
     if (!isStream && !isClosed) {
       throw new IllegalStateException(method.getFullMethodName() + " was not answered at once");
     }
@@ -110,7 +119,7 @@ final class NodeCall<Q, R> extends ClientCall<Q, R> {
   private final class ServerEnd extends ServerCall<Q, R> {
     @Override
     public void sendMessage(R message) {
-      if (!isClosed && !isCancelled) {
+      if (!isClosed && !isCancelled && !channel.isStalled()) {
         deliver(channel.client(), () -> client.onMessage(message));
       }
     }

@@ -4,6 +4,7 @@ import bindery.apiclient.ServerList;
 import bindery.grpc.ClientConnection;
 import bindery.model.HostPort;
 import bindery.simulator.time.Program;
+import bindery.v1.FeedRequest;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /** Connects one program to the node's gRPC services, without a socket. */
 public final class NodeChannel extends ManagedChannel {
@@ -22,6 +24,7 @@ public final class NodeChannel extends ManagedChannel {
   private final BooleanSupplier isCutOff;
   private final Context context;
   private final List<NodeCall<?, ?>> streams = new ArrayList<>();
+  private @Nullable ResyncStall stall;
 
   /**
    * Creates the channel.
@@ -42,11 +45,26 @@ public final class NodeChannel extends ManagedChannel {
 
   /** Returns whether both programs run, and can reach each other. */
   public boolean isUp() {
-    return node.isUp() && !isCutOff.getAsBoolean() && !client.isDead();
+    return node.isUp() && !isCutOff.getAsBoolean() && !client.isDead() && !isStalled();
+  }
+
+  /** Makes the next resync stall after this many items, until {@link #breakStreams}. */
+  public void stallResyncAfter(int items) {
+    stall = new ResyncStall(items);
+  }
+
+  boolean isStalled() {
+    return stall != null && stall.hasBegun();
+  }
+
+  /** Returns the part of a request that reaches the node. */
+  FeedRequest pass(FeedRequest request) {
+    return stall == null ? request : stall.pass(request);
   }
 
   /** Makes both ends notice that the connection is lost. */
   public void breakStreams() {
+    stall = null;
     List.copyOf(streams).forEach(NodeCall::disconnect);
   }
 

@@ -73,7 +73,7 @@ final class NodeProcess {
     answers =
         new AnswerFactory(
             null, store::view, Runnable::run, program::nanoTime, Duration.ZERO, Set.of(), e -> {});
-    var unused = answers.loadServerId();
+
     Stream.of(FeedService.of(replica, sessions, new PrometheusRegistry(), program), new Admin())
         .flatMap(service -> service.bindService().getMethods().stream())
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
@@ -128,12 +128,12 @@ final class NodeProcess {
   List<SourceWarning> warnings() {
     publishReport();
     try (StoreView view = view()) {
-      return bindery.admin.health.SourceDiagnostics.warningsFor(
-          view, bindery.admin.health.FeederActivity.of(replica));
+      return problems.sourceProblems(view);
     }
   }
 
   Optional<List<ClientData>> queryByLink(Ipv6Address link) {
+    var unused = answers.loadServerId();
     LeaseQuery query = LeaseQuery.byLink(1, ROUTER, link).requesting(List.of(OPTION_LQ_RELAY_DATA));
     List<ClientData> clients = new ArrayList<>();
     try (Answer answer = answers.start(query, QueryScope.ALL, replica.readPoint())) {

@@ -3,22 +3,28 @@ package bindery.simulator.cluster;
 import bindery.admin.health.SourceWarning;
 import bindery.log.v1.Command;
 import bindery.log.v1.Identity;
+import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
+import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.simulator.time.EventLoop;
 import bindery.simulator.time.Program;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.tool.IncarnationReset;
 import bindery.wire.ClientData;
 import com.google.protobuf.ByteString;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Stands for the whole cluster: one node with a real store, which can be killed and started again.
- * Queries, warnings and views need a node that {@linkplain #isUp is up}.
+ * Stands for the whole cluster: one node with a real store, which can be killed, started again and
+ * restored. A killed node loses no committed entry. Queries, warnings and views need a node that
+ * {@linkplain #isUp is up}.
  */
 public final class SimulatedNode implements AutoCloseable {
   /** The source that all feeders feed. */
@@ -28,30 +34,49 @@ public final class SimulatedNode implements AutoCloseable {
   private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 16 << 20);
 
   private final EventLoop loop;
-  private final BindingStore store;
+  private final Path directory;
+  private BindingStore store;
   private NodeProcess process;
+  private int snapshots;
 
-  /** Creates a new cluster at a format level, and starts its node. */
-  public SimulatedNode(EventLoop loop, Path directory, int level) {
+  /** Starts a node without a cluster. Call {@link #bootstrap} before the event loop runs. */
+  public SimulatedNode(EventLoop loop, Path directory) {
     this.loop = loop;
+    this.directory = directory;
     store = BindingStore.open(directory.resolve("store"), OPTIONS);
+    process = newProcess(loop, store);
+  }
+
+  private static NodeProcess newProcess(EventLoop loop, BindingStore store) {
+    Program program = loop.newProgram("the node", loop.clock(() -> 0));
+    return new NodeProcess(program, new LocalReplica(store, program));
+  }
+
+  private static byte[] incarnation(int number) {
+    return String.format(Locale.ROOT, "%016d", number).getBytes(StandardCharsets.US_ASCII);
+  }
+
+  /** Creates the cluster at a format level. */
+  public void bootstrap(int level) {
     Identity.Builder identity =
         Identity.newBuilder()
             .setCluster(CLUSTER)
             .setDuid(ByteString.fromHex("00030001020000fffffe"))
-            .setIncarnation(ByteString.copyFromUtf8("0123456789abcdef"));
-    Program program = newProgram();
-    LocalReplica replica = new LocalReplica(store, program);
-    var unused =
-        replica.apply(
-            Command.newBuilder()
-                .setSetCluster(SetCluster.newBuilder().setLevel(level).setIdentity(identity))
-                .build());
-    process = new NodeProcess(program, replica);
+            .setIncarnation(ByteString.copyFrom(incarnation(0)));
+    setCluster(SetCluster.newBuilder().setLevel(level).setIdentity(identity));
   }
 
-  private Program newProgram() {
-    return loop.newProgram("the node", loop.clock(() -> 0));
+  /** Commits what {@code bindery upgrade finalize} does. */
+  public void finalizeUpgrade() {
+    setCluster(SetCluster.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED));
+  }
+
+  private void setCluster(SetCluster.Builder change) {
+    execute(Command.newBuilder().setLevel(change.getLevel()).setSetCluster(change))
+        .ifPresent(
+            reason -> {
+              throw new IllegalStateException("cannot set the level: " + reason);
+            });
   }
 
   public boolean isUp() {
@@ -62,19 +87,43 @@ public final class SimulatedNode implements AutoCloseable {
     process.program().kill();
   }
 
+  /** Starts the node, unless it is up. */
   public void start() {
-    Program program = newProgram();
-    process = new NodeProcess(program, new LocalReplica(store, program));
+    if (!isUp()) {
+      process = newProcess(loop, store);
+    }
+  }
+
+  /** Saves a snapshot. The returned action kills the node and restores that snapshot, once. */
+  public Runnable saveSnapshot() {
+    int number = ++snapshots;
+    Path snapshot = directory.resolve("snapshot-" + number);
+    var unusedPosition = store.checkpoint(snapshot);
+    return () -> {
+      kill();
+      store.close();
+      var unused =
+          IncarnationReset.reset(snapshot, OPTIONS, CLUSTER, Bytes.of(incarnation(number)));
+      store = BindingStore.open(snapshot, OPTIONS);
+    };
   }
 
   NodeProcess process() {
     return process;
   }
 
-  /** Commits an operator's command. It is lost if the node is down. */
-  public void execute(Command.Builder command) {
-    if (isUp()) {
-      var unused = process.replica().apply(command.build());
+  /** Commits an operator's command, and returns why it failed; empty if it succeeded. */
+  public Optional<String> execute(Command.Builder command) {
+    if (!isUp()) {
+      return Optional.of("the cluster is down");
+    }
+    Result result = process.replica().apply(command.build());
+    return result.hasRefusal() ? Optional.of(result.getRefusal().getMessage()) : Optional.empty();
+  }
+
+  public int level() {
+    try (StoreView view = view()) {
+      return view.level();
     }
   }
 

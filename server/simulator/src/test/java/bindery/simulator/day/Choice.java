@@ -13,19 +13,20 @@ import java.util.function.UnaryOperator;
  *
  * @param values what a day can draw, with equal chances. The first is the plainest
  * @param wording turns a value into the words for the story
+ * @param isTime whether the value is the number of seconds until the event's last step
  */
-record Choice(List<String> values, UnaryOperator<String> wording) {
+record Choice(List<String> values, UnaryOperator<String> wording, boolean isTime) {
   /** A duration that outlasts every day, in seconds. */
   static final int FOREVER = 99_999;
 
-  static final Choice HOST = new Choice(List.of("A", "B"), name -> "host " + name);
+  static final Choice HOST = new Choice(List.of("A", "B"), name -> "host " + name, false);
   static final Choice DURATION = duration(600, 30, 120, 600, FOREVER);
 
   /** The number of a client that has a lease at the start of the day. */
-  static final Choice CUSTOMER = new Choice(List.of(), number -> "client " + number);
+  static final Choice CUSTOMER = new Choice(List.of(), number -> "client " + number, false);
 
   /** Like {@link #CUSTOMER}, or a client that has none yet. */
-  static final Choice ANY_CLIENT = new Choice(List.of(), number -> "client " + number);
+  static final Choice ANY_CLIENT = new Choice(List.of(), number -> "client " + number, false);
 
   /** Returns a choice between values of the form "value=words for the story". */
   static Choice of(String... valuesAndWords) {
@@ -36,11 +37,12 @@ record Choice(List<String> values, UnaryOperator<String> wording) {
       values.add(parts[0]);
       words.putIfAbsent(parts[0], parts[parts.length - 1]);
     }
-    return new Choice(List.copyOf(values), words::get);
+    return new Choice(List.copyOf(values), words::get, false);
   }
 
   static Choice number(int... values) {
-    return new Choice(Arrays.stream(values).mapToObj(Integer::toString).toList(), value -> value);
+    return new Choice(
+        Arrays.stream(values).mapToObj(Integer::toString).toList(), value -> value, false);
   }
 
   /** Returns a choice between durations in seconds, which the story gives as "for 120 s". */
@@ -48,7 +50,16 @@ record Choice(List<String> values, UnaryOperator<String> wording) {
     return new Choice(
         number(seconds).values(),
         value ->
-            Integer.parseInt(value) == FOREVER ? "for the rest of the day" : "for " + value + " s");
+            Integer.parseInt(value) == FOREVER ? "for the rest of the day" : "for " + value + " s",
+        true);
+  }
+
+  /** Returns a choice between delays in seconds, which the story gives as "after 120 s". */
+  static Choice delay(int... seconds) {
+    return new Choice(
+        number(seconds).values(),
+        value -> Integer.parseInt(value) == FOREVER ? "on another day" : "after " + value + " s",
+        true);
   }
 
   boolean isClient() {
@@ -64,10 +75,8 @@ record Choice(List<String> values, UnaryOperator<String> wording) {
         1 + (isNewcomer ? customers + random.nextInt(Day.NEWCOMERS) : random.nextInt(customers)));
   }
 
-  /** Returns whether a day's text may have this value. It may have any number for a number. */
+  /** Returns whether a day's text may have this value. It may name any client, and any time. */
   boolean accepts(String value) {
-    return isClient() || values.get(0).matches("\\d+")
-        ? value.matches("-?\\d{1,6}")
-        : values.contains(value);
+    return values.contains(value) || ((isClient() || isTime) && value.matches("[1-9]\\d{0,4}"));
   }
 }

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Clients {
   private static final int NEVER = Integer.MAX_VALUE;
+  private static final int FIRST_CLIENT_OF_NEW_LINK = 300;
   private static final int FIRST_TEST_CLIENT = 500;
   // A client's first port is its number. These bits lead to ports that nobody else has.
   private static final int MOVED_PORT = 1 << 10;
@@ -94,11 +95,12 @@ final class Clients {
       return;
     }
     if (held != null && held.prefix() == lease.prefix()) {
-      promises.extend(held, lease, server.orElseThrow(), now());
+      promises.extend(held, lease, server.orElseThrow(), client.port, now());
     } else {
       stopUsingPrefix(client); // the Reply has the old prefix with a lifetime of 0
       client.promise =
-          promises.begin(lease, server.orElseThrow(), client.number < FIRST_TEST_CLIENT, now());
+          promises.begin(
+              lease, server.orElseThrow(), client.port, client.number < FIRST_TEST_CLIENT, now());
     }
     client.due = now() + (int) lease.valid() / 2;
   }
@@ -159,6 +161,20 @@ final class Clients {
     if (client.isPresent() && other.isPresent()) {
       ask(client, other);
     }
+  }
+
+  /** Switches on the customers of a new link. */
+  void populate(int link, int count) {
+    for (int number = FIRST_CLIENT_OF_NEW_LINK;
+        number < FIRST_CLIENT_OF_NEW_LINK + count;
+        number++) {
+      customers.put(number, new Client(number, link));
+      arrive(number);
+    }
+  }
+
+  void rebootAll() {
+    customers.keySet().forEach(this::reboot);
   }
 
   /** Gives a customer its first lease, before the day starts. */

@@ -5,60 +5,93 @@ import bindery.apiclient.ServerList;
 import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
-import bindery.kea.csv.KeaLeaseJournal;
-import bindery.kea.lease.RelayVariables;
+import bindery.kea.KeaCsvFeeder;
+import bindery.kea.check.LeaseFileChecks;
+import bindery.kea.config.KeaConfigMonitor;
 import bindery.simulator.cluster.SimulatedNode;
-import bindery.simulator.kea.KeaModel;
+import bindery.simulator.judge.Story;
+import bindery.simulator.kea.HaUpdate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
-/** Runs {@code bindery feed kea-csv --follow --position}. */
+/**
+ * Runs {@code bindery feed kea-csv --follow --position} as its service does. It finds the lease
+ * file in Kea's configuration, imports the links and checks Kea. It has no control socket.
+ */
 final class CsvFeeder implements Feeder {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
-  private final LeaseFileTailer tailer;
+  private final String name;
+  private final Host host;
+  private final ServerList servers;
+  private final FeederEnvironment environment;
+  private final Story story;
+  private Optional<Path> file = Optional.empty();
+  private Optional<LeaseFileTailer> tailer = Optional.empty();
 
-  CsvFeeder(KeaModel kea, Path stateDirectory, ServerList servers, FeederEnvironment environment) {
-    TailerOptions options =
-        new TailerOptions(
-            SimulatedNode.SOURCE,
-            "kea-csv",
-            kea.leaseFile(),
-            /* isAuthoritative= */ true,
-            POLL_INTERVAL,
-            Optional.of(stateDirectory.resolve("position")),
-            Duration.ofSeconds(10));
-    tailer =
-        new LeaseFileTailer(
-            options,
-            new KeaLeaseJournal(
-                kea.leaseFile(),
-                POLL_INTERVAL,
-                () -> RelayVariables.NONE,
-                environment.scheduler()::nanoTime),
-            servers,
-            servers,
-            line -> {},
-            heartbeat -> List.of(),
-            environment);
-    tailer.confirmFileWith(kea::isRunning);
+  CsvFeeder(
+      String name, Host host, ServerList servers, FeederEnvironment environment, Story story) {
+    this.name = name;
+    this.host = host;
+    this.servers = servers;
+    this.environment = environment;
+    this.story = story;
   }
 
   @Override
   public void run() throws IOException, ApiException, InterruptedException {
-    tailer.run();
+    KeaConfigMonitor monitor =
+        new KeaConfigMonitor(
+            Optional.empty(),
+            Optional.of(host.kea().configFile()),
+            List.of(),
+            environment.variables(),
+            environment.scheduler());
+    file = Optional.of(LeaseFileChecks.locate(monitor.poll(), environment.variables()));
+    TailerOptions options =
+        new TailerOptions(
+            SimulatedNode.SOURCE,
+            name,
+            file.get(),
+            /* isAuthoritative= */ true,
+            POLL_INTERVAL,
+            Optional.of(host.stateDirectory().resolve("position")),
+            CALL_TIMEOUT);
+    try (KeaCsvFeeder feeder = new KeaCsvFeeder(options, monitor, Set.of(), servers, environment)) {
+      tailer =
+          Optional.of(feeder.start(/* sendsHeartbeats= */ false, servers, servers, this::report));
+      tailer.get().run();
+    }
+  }
+
+  private void report(String line) {
+    if (line.startsWith("starting a full resync")) {
+      story.addReaction("The feeder on host " + host.name() + " starts a full resync");
+    }
   }
 
   @Override
   public void stop() {
-    tailer.stop();
+    tailer.ifPresent(LeaseFileTailer::stop);
   }
 
   @Override
   public void reload() {
-    tailer.requestResync();
+    tailer.ifPresent(LeaseFileTailer::requestResync);
+  }
+
+  @Override
+  public boolean seesKea() {
+    return file.equals(Optional.of(host.kea().leaseFile()));
+  }
+
+  @Override
+  public boolean receive(HaUpdate update) {
+    return false;
   }
 }

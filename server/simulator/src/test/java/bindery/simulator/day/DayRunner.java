@@ -7,7 +7,6 @@ import bindery.simulator.judge.Promises;
 import bindery.simulator.judge.Scores;
 import bindery.simulator.judge.Story;
 import bindery.simulator.time.EventLoop;
-import bindery.store.BindingStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -54,7 +53,7 @@ public final class DayRunner {
       Path directory = createDirectory();
       EventLoop loop = new EventLoop();
       story.begin(loop::seconds);
-      try (SimulatedNode node = new SimulatedNode(loop, directory, BindingStore.LEVEL_SUPPORTED);
+      try (SimulatedNode node = new SimulatedNode(loop, directory);
           loop) {
         return new DayRunner(day, directory, loop, node, story).play();
       } finally {
@@ -74,7 +73,7 @@ public final class DayRunner {
 
   private Scores play() {
     try {
-      site.startKea(day);
+      site.story().addEvent(day.describe());
       for (Event event : day.events()) {
         if (event.kind().frequency() == Frequency.AT_START) {
           apply(event);
@@ -82,7 +81,7 @@ public final class DayRunner {
           site.agenda().after(event.time(), () -> apply(event));
         }
       }
-      site.startFeeders();
+      site.start();
       for (int now = 0; now <= day.seconds(); now += Day.BEAT) {
         playBeat(now);
       }
@@ -101,6 +100,7 @@ public final class DayRunner {
   private void playBeat(int now) {
     catchUpWith(now);
     boolean hasOperated = site.agenda().runDue();
+    site.exchangeHeartbeats();
     playClients(now);
     if (hasOperated || hasKeaWritten) {
       loop.runDue(loop.millis() + REACTION_MILLIS);
@@ -110,9 +110,9 @@ public final class DayRunner {
       node.runJobs();
       loop.runDue(loop.millis() + SLOW_REACTION_MILLIS);
     }
-    site.hosts().forEach(host -> host.afterBeat(promises));
+    site.hosts().forEach(Host::afterBeat);
     node.runJobs();
-    judge.sample(site.links(), now, now + Day.BEAT > day.seconds());
+    judge.sample(site.links(), now, now == day.seconds());
   }
 
   private void catchUpWith(int now) {
@@ -124,7 +124,7 @@ public final class DayRunner {
     }
     loop.skipTo(beatMillis);
     site.agenda().moveTo(now);
-    site.hosts().forEach(Host::beforeBeat);
+    site.hosts().forEach(host -> host.feeder().beforeBeat());
     loop.runDue(beatMillis);
   }
 

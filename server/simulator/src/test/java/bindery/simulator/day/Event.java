@@ -25,6 +25,16 @@ public record Event(int time, EventKind kind, List<String> values) {
     return values.contains(value);
   }
 
+  /** Returns the time of the event's last step, unless that is after the day. */
+  int endTime() {
+    return time
+        + IntStream.range(0, values.size())
+            .filter(choice -> kind.choices().get(choice).isTime())
+            .map(this::number)
+            .filter(seconds -> seconds != Choice.FOREVER)
+            .sum();
+  }
+
   /** Returns whether a client acts, and not an operator or a machine. */
   public boolean isOfClient() {
     return kind.choices().stream().anyMatch(Choice::isClient);

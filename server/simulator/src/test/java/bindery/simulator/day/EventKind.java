@@ -10,17 +10,22 @@ import static bindery.simulator.day.Frequency.ROUTINE;
 import static bindery.simulator.day.Frequency.SECOND_HOST;
 import static bindery.simulator.day.Frequency.SECOND_HOST_EARLY;
 import static bindery.simulator.day.Frequency.TROUBLE;
+import static bindery.simulator.day.Scope.ALL;
+import static bindery.simulator.day.Scope.CSV;
+import static bindery.simulator.day.Scope.HA;
+import static bindery.simulator.day.Scope.PAIR;
+import static bindery.simulator.day.Scope.SINGLE;
 
-import java.util.Arrays;
+import bindery.simulator.judge.Labels;
+import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /**
- * Lists what can happen on a day. To add an event, add a constant with its frequency, its sentence
- * for the story, its action and its choices. Each kind draws from its own generator, so a new one
- * changes no other event.
+ * Lists what can happen on a day. To add an event, add a constant with its frequency, its setups,
+ * its sentence for the story, its action and its choices. Each kind draws from its own generator,
+ * so a new one changes no other event.
  *
  * <p>An action must not read the node's state, or two versions of Bindery would play different
  * days.
@@ -30,32 +35,43 @@ public enum EventKind {
   // Clients
   ARRIVE(
       ROUTINE,
+      ALL,
       "%s is switched on",
       (site, event) -> site.clients().arrive(event.number(0)),
       ANY_CLIENT),
   RELEASE(
       ROUTINE,
+      ALL,
       "%s releases its prefix",
       (site, event) -> site.clients().release(event.number(0)),
       CUSTOMER),
   REDIAL(
       ROUTINE,
+      ALL,
       "%s releases its prefix, and asks for a new one",
       (site, event) -> site.clients().redial(event.number(0)),
       CUSTOMER),
   VANISH(
       ROUTINE,
+      ALL,
       "%s is switched off, without a Release",
       (site, event) -> site.clients().vanish(event.number(0)),
       CUSTOMER),
-  REBOOT(ROUTINE, "%s reboots", (site, event) -> site.clients().reboot(event.number(0)), CUSTOMER),
+  REBOOT(
+      ROUTINE,
+      ALL,
+      "%s reboots",
+      (site, event) -> site.clients().reboot(event.number(0)),
+      CUSTOMER),
   CHANGE_PORT(
       ROUTINE,
+      ALL,
       "%s moves to another port",
       (site, event) -> site.clients().changePort(event.number(0)),
       CUSTOMER),
   VISIT(
       TROUBLE,
+      SINGLE,
       "%s reaches the other Kea server once",
       (site, event) -> site.clients().visitOtherServer(event.number(0)),
       CUSTOMER),
@@ -63,52 +79,62 @@ public enum EventKind {
   // Maintenance and failures
   RELOAD(
       TROUBLE,
+      ALL,
       "the operator reloads the feeder on %s",
-      (site, event) -> site.host(event).reloadFeeder(),
+      (site, event) -> site.host(event).feeder().reload(),
       HOST),
-  RESTART_KEA(TROUBLE, "Kea restarts on %s", (site, event) -> site.host(event).stopKeaFor(0), HOST),
+  RESTART_KEA(
+      TROUBLE, ALL, "Kea restarts on %s", (site, event) -> site.host(event).stopKeaFor(0), HOST),
   STOP_KEA(
       TROUBLE,
+      ALL,
       "Kea stops on %s %s",
       (site, event) -> site.host(event).stopKeaFor(event.number(1)),
       HOST,
       DURATION),
   STOP_FEEDER(
       TROUBLE,
+      ALL,
       "the operator stops the feeder on %s %s",
-      (site, event) -> site.host(event).stopFeederFor(event.number(1)),
+      (site, event) -> site.host(event).feeder().stopFor(event.number(1)),
       HOST,
       DURATION),
   KILL_FEEDER(
       TROUBLE,
+      ALL,
       "the feeder on %s crashes, and stays down %s",
-      (site, event) -> site.host(event).killFeederFor(event.number(1)),
+      (site, event) -> site.host(event).feeder().killFor(event.number(1)),
       HOST,
       DURATION),
   POWER_OFF(
       TROUBLE,
+      ALL,
       "%s loses power %s",
       (site, event) -> site.host(event).powerOffFor(event.number(1)),
       HOST,
       DURATION),
   CUT_OFF(
       TROUBLE,
+      ALL,
       "%s cannot reach the cluster %s",
-      (site, event) -> site.host(event).cutOffFor(event.number(1)),
+      (site, event) -> site.host(event).feeder().cutOffFor(event.number(1)),
       HOST,
       DURATION),
   NODE_DOWN(
       TROUBLE,
+      ALL,
       "the cluster is down %s",
-      (site, event) -> site.killNodeFor(event.number(0)),
+      (site, event) -> site.failures().killNodeFor(event.number(0)),
       Choice.duration(30, 120, 600)),
   LATE_FEEDER(
       AT_START,
+      ALL,
       "host A has no feeder %s",
       (site, event) -> site.delayFirstFeeder(event.number(0)),
       Choice.duration(120, 600, 1_200)),
   CLOCK(
       TROUBLE,
+      SINGLE,
       "the clock of %s is wrong by %s s %s",
       (site, event) -> site.host(event).shiftClockFor(event.number(1), event.number(2)),
       HOST,
@@ -116,25 +142,75 @@ public enum EventKind {
       Choice.duration(FOREVER, FOREVER, 120, 600)),
   SNAPSHOT(
       TROUBLE,
-      "the operator takes a snapshot of %s, and will revert to it after %s s",
+      ALL,
+      "the operator takes a snapshot of %s, and will revert to it %s",
       (site, event) -> site.operator().revertAfter(site.host(event), event.number(1)),
       HOST,
-      Choice.number(120, 600, 900)),
+      Choice.delay(120, 600, 900)),
   LOSE_FILE(
       TROUBLE,
+      ALL,
       "Kea restarts on %s without its lease file",
       (site, event) -> site.host(event).loseLeaseFile(),
       HOST),
 
+  MOVE_FILE(
+      TROUBLE,
+      CSV,
+      "Kea restarts on %s with its lease file in another directory. The operator restarts the feeder %s",
+      (site, event) -> site.operator().moveLeaseFile(site.host(event), event.number(1)),
+      HOST,
+      Choice.delay(FOREVER, 120, 600)),
+  LOSE_UPDATES(
+      TROUBLE,
+      HA,
+      "a packet filter on %s drops Kea's updates to the feeder %s",
+      (site, event) -> site.host(event).dropUpdatesFor(event.number(1)),
+      HOST,
+      DURATION),
+  OVERFLOW(
+      TROUBLE,
+      HA,
+      "%s cannot reach the cluster %s, while all clients reconnect three times. That can fill the feeder's queue",
+      (site, event) -> site.failures().overloadFeeder(site.host(event), event.number(1)),
+      HOST,
+      Choice.duration(120, 600)),
+  CRASH_IN_RESYNC(
+      TROUBLE,
+      ALL,
+      "the operator reloads the feeder on %s. After at most %s items of its resync, %s %s",
+      (site, event) ->
+          site.failures()
+              .crashInResync(site.host(event), event.number(1), event.has("node"), event.number(3)),
+      HOST,
+      Choice.number(10, 1, 60, 999),
+      Choice.of("feeder=the feeder crashes, and stays down", "node=the cluster goes down"),
+      Choice.duration(30, 120, 600)),
+  RESTORE(
+      TROUBLE,
+      ALL,
+      "the operator saves a snapshot of the cluster, and will have to restore it %s",
+      (site, event) -> site.operator().restoreClusterAfter(event.number(0)),
+      Choice.delay(120, 600, 900)),
+
   // Two hosts
+  PAIR_FAILOVER(
+      SECOND_HOST,
+      PAIR,
+      "the primary %s %s",
+      (site, event) -> site.failures().failPrimary(event.has("power-off"), event.number(1)),
+      Choice.of("kea-crash=loses its Kea", "power-off=loses power"),
+      Choice.duration(600, 120, 1_200, FOREVER)),
   SPARE(
       SECOND_HOST_EARLY,
+      SINGLE,
       "the idle host gets %s, and %s",
       (site, event) -> site.operator().prepareSpare(event.has("copy"), event.has("warm")),
       Choice.of("copy=a copy of the lease file", "copy", "copy", "empty=an empty lease file"),
       Choice.of("warm=starts Kea and its feeder", "cold=starts only its feeder")),
   TEST(
       TROUBLE,
+      SINGLE,
       "%s test clients ask the idle host for a prefix, and %s",
       (site, event) ->
           site.operator().testSpare(event.number(0), event.has("release"), event.has("wipe")),
@@ -145,6 +221,7 @@ public enum EventKind {
           "wipe=a minute later the operator wipes that Kea's leases")),
   MOVE(
       SECOND_HOST,
+      SINGLE,
       "router %s moves to the other host, and its clients %s",
       (site, event) -> site.operator().moveRouter(event.number(0), Clients.Reaction.of(event)),
       Choice.number(1, 2),
@@ -154,6 +231,7 @@ public enum EventKind {
           "new-ports=rebind through new ports")),
   FAILOVER(
       SECOND_HOST,
+      SINGLE,
       "the host of router 1 %s. Both routers move to the other host, and their clients %s. %s",
       (site, event) ->
           site.operator()
@@ -173,35 +251,56 @@ public enum EventKind {
           "reload=After three minutes, the operator stops the old feeder, and reloads the new one")),
   RETIRE(
       TROUBLE,
+      SINGLE,
       "the operator shuts the idle host down, %s, and reloads the other feeder",
       (site, event) -> site.operator().retireSpare(event.has("remove-guest")),
       Choice.of("keep-guest=keeps its guest", "remove-guest=removes its guest")),
 
   // Commands
+  NEW_SUBNET(
+      TROUBLE,
+      ALL,
+      "the operator adds link 3 to %s, and its clients arrive",
+      (site, event) -> site.operator().addSubnet(event.has("all-hosts")),
+      Choice.of("all-hosts=Kea on both hosts", "serving-host=the Kea of router 1")),
+  FINALIZE(
+      AT_START,
+      ALL,
+      "the cluster has the previous level. The operator will run bindery upgrade finalize %s",
+      (site, event) -> site.delayFinalize(event.number(0)),
+      Choice.delay(600, 120, 1_200, 2_400)),
   IMPORT(
       TROUBLE,
-      "the operator copies the lease file of %s, and imports it after %s s",
+      ALL,
+      "the operator copies the lease file of %s, and imports it %s",
       (site, event) ->
           site.operator()
               .importAfter(
                   event.has("foreign") ? Optional.empty() : Optional.of(site.host(event)),
                   event.number(1)),
       Choice.of("foreign=a lab with the same pool", "A=host A", "B=host B"),
-      Choice.number(0, 600)),
+      Choice.delay(0, 600)),
   ACCEPT_SWEEP(
       TROUBLE,
+      ALL,
       "the operator runs bindery source accept-sweep",
       (site, event) -> site.operator().acceptSweep(),
       Choice.of("now"));
 
   private final Frequency frequency;
+  private final Scope scope;
   private final String sentence;
   private final BiConsumer<Site, Event> action;
   private final List<Choice> choices;
 
   EventKind(
-      Frequency frequency, String sentence, BiConsumer<Site, Event> action, Choice... choices) {
+      Frequency frequency,
+      Scope scope,
+      String sentence,
+      BiConsumer<Site, Event> action,
+      Choice... choices) {
     this.frequency = frequency;
+    this.scope = scope;
     this.sentence = sentence;
     this.action = action;
     this.choices = List.of(choices);
@@ -211,11 +310,16 @@ public enum EventKind {
    * Returns whether this kind changes no lease but by a client's wish, and justifies no warning.
    */
   boolean isCalm() {
-    return frequency == ROUTINE || this == RELOAD || this == RESTART_KEA;
+    return frequency == ROUTINE
+        || EnumSet.of(RELOAD, RESTART_KEA, NEW_SUBNET, FINALIZE).contains(this);
   }
 
   Frequency frequency() {
     return frequency;
+  }
+
+  boolean canHappenIn(Setup setup) {
+    return scope.includes(setup);
   }
 
   String sentence() {
@@ -231,15 +335,10 @@ public enum EventKind {
   }
 
   public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Labels.of(this);
   }
 
   static EventKind parse(String label) {
-    List<String> labels = Arrays.stream(values()).map(EventKind::label).toList();
-    if (!labels.contains(label)) {
-      throw new IllegalArgumentException(
-          "unknown event \"%s\" (expected one of %s)".formatted(label, String.join(", ", labels)));
-    }
-    return values()[labels.indexOf(label)];
+    return Labels.parse(EventKind.class, "event", label);
   }
 }

@@ -8,12 +8,12 @@ enum Frequency {
   ROUTINE(12, 3_000),
   /** Happens once or twice, with the day's chance of trouble. */
   TROUBLE(2, 2_400),
-  /** Brings the second host into play. Most rules concern two hosts, so it happens more often. */
+  /** Happens more often than other trouble, because most rules concern two hosts. */
   SECOND_HOST(2, 2_400),
   /** Like {@link #SECOND_HOST}, but early, so that other events follow it. */
   SECOND_HOST_EARLY(2, 1_200),
   /** Like {@link #TROUBLE}, but decides how the day starts. */
-  AT_START(2, 2_400);
+  AT_START(1, 0);
 
   private final int countMax;
   private final int lastSecond;
@@ -35,7 +35,6 @@ enum Frequency {
   }
 
   int drawTime(SplittableRandom random) {
-    int time = Day.BEAT * (1 + random.nextInt(lastSecond / Day.BEAT));
-    return this == AT_START ? 0 : time;
+    return this == AT_START ? 0 : Day.BEAT * (1 + random.nextInt(lastSecond / Day.BEAT));
   }
 }

@@ -5,11 +5,12 @@ import bindery.log.v1.Command;
 import bindery.log.v1.RemoveFeeder;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.simulator.day.Clients.Reaction;
+import bindery.simulator.kea.Disk;
 import bindery.simulator.kea.KeaModel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32;
 
 /**
  * Carries out an operator's procedures, which take several steps. The <em>idle</em> host is the one
@@ -17,6 +18,7 @@ import java.util.zip.CRC32;
  */
 final class Operator {
   private static final int LAB_CLIENTS = 5;
+  private static final int RESTORE_SECONDS = 120;
 
   private final Site site;
   private final Agenda agenda;
@@ -28,13 +30,13 @@ final class Operator {
   }
 
   private void copyLeasesTo(Host host) {
-    host.replaceDisk(() -> host.kea().copyLeaseFilesFrom(site.otherThan(host).kea()));
+    host.replaceLeaseFiles(() -> host.kea().copyLeaseFilesFrom(site.otherThan(host).kea()));
   }
 
   private Optional<Host> findIdleHost() {
     Optional<Host> idle = site.idleHost();
     if (idle.isEmpty()) {
-      site.story().addEvent("Nothing comes of that, because both hosts are in use");
+      site.story().addNoEffect(" both hosts are in use");
     }
     return idle;
   }
@@ -47,12 +49,12 @@ final class Operator {
     if (hasCopy) {
       copyLeasesTo(spare);
     } else {
-      spare.replaceDisk(spare.kea()::deleteLeaseFiles);
+      spare.replaceLeaseFiles(spare.kea()::deleteLeaseFiles);
     }
     if (startsKea) {
       spare.kea().start();
     }
-    spare.startFeeder();
+    spare.feeder().start();
   }
 
   void testSpare(int clients, boolean releases, boolean wipes) {
@@ -81,7 +83,7 @@ final class Operator {
       copyLeasesTo(target);
     }
     target.kea().start();
-    target.startFeeder();
+    target.feeder().start();
     agenda.after(Day.BEAT, () -> site.pointRouter(router, target, reaction));
   }
 
@@ -91,9 +93,9 @@ final class Operator {
     Host target = site.otherThan(failed);
     failed.kea().stop();
     if (losesPower) {
-      failed.powerOff();
+      failed.feeder().powerOff();
     } else if (stopsFeeder) {
-      failed.stopFeeder();
+      failed.feeder().stop();
     }
     agenda.after(
         Day.BEAT,
@@ -102,13 +104,19 @@ final class Operator {
             copyLeasesTo(target); // as with a shared disk
           }
           target.kea().start();
-          target.startFeeder();
+          target.feeder().start();
           site.pointRouter(1, target, reaction);
           site.pointRouter(2, target, reaction);
         });
     if (reloads) {
-      agenda.after(6 * Day.BEAT, failed::stopFeeder);
-      agenda.after(6 * Day.BEAT, target::reloadFeeder);
+      agenda.after(
+          6 * Day.BEAT,
+          "The operator stops the feeder on host " + failed.name(),
+          failed.feeder()::stop);
+      agenda.after(
+          6 * Day.BEAT,
+          "The operator reloads the feeder on host " + target.name(),
+          target.feeder()::reload);
     }
   }
 
@@ -118,38 +126,33 @@ final class Operator {
       return;
     }
     spare.kea().stop();
-    spare.stopFeeder();
+    spare.feeder().stop();
     if (removesGuest) {
       RemoveFeeder.Builder removal =
-          RemoveFeeder.newBuilder().setSource(SimulatedNode.SOURCE).setFeeder(guestName(spare));
-      site.node().execute(Command.newBuilder().setRemoveFeeder(removal));
+          RemoveFeeder.newBuilder()
+              .setSource(SimulatedNode.SOURCE)
+              .setFeeder(spare.feeder().guestName());
+      execute(Command.newBuilder().setRemoveFeeder(removal));
     }
-    site.otherThan(spare).reloadFeeder();
-  }
-
-  // An operator would read this name from the node, which an event must not do.
-  static String guestName(Host host) {
-    String owner = "kea-csv";
-    CRC32 checksum = new CRC32();
-    checksum.update(
-        (owner + " " + host.name() + " " + host.installation()).getBytes(StandardCharsets.UTF_8));
-    return "%s.guest-%08x".formatted(owner, checksum.getValue());
+    site.otherThan(spare).feeder().reload();
   }
 
   void revertAfter(Host host, int seconds) {
     Runnable revert = host.kea().snapshot();
     agenda.after(
         seconds,
+        "Host " + host.name() + " reverts to its snapshot",
         () -> {
-          site.story().addEvent("Host " + host.name() + " reverts to its snapshot");
           host.powerOffFor(Day.BEAT);
-          host.replaceDisk(revert);
+          host.replaceLeaseFiles(revert);
         });
   }
 
   /** Copies the lease file of a host, or else of a lab with the same pool, and imports it later. */
   void importAfter(Optional<Host> origin, int seconds) {
-    KeaModel copy = new Host("import-" + imports++, site, site.hostOf(1).kea().settings()).kea();
+    InstantSource clock = site.loop().clock(() -> 0);
+    Disk disk = new Disk(site.directory().resolve("import-" + imports++), clock);
+    KeaModel copy = new KeaModel(site.hostOf(1).kea().settings(), disk, clock, site.loop()::millis);
     if (origin.isPresent()) {
       copy.copyLeaseFilesFrom(origin.get().kea());
     } else {
@@ -159,17 +162,63 @@ final class Operator {
       }
     }
     agenda.after(
+        seconds, "The operator imports the copy", () -> FileImport.start(copy.leaseFile(), site));
+  }
+
+  void moveLeaseFile(Host host, int secondsUntilRestart) {
+    host.stopKeaFor(0);
+    host.kea().moveLeaseFiles();
+    agenda.after(secondsUntilRestart, () -> host.feeder().stopFor(0));
+  }
+
+  /** Adds the third link, once. The two servers of a pair always get the same subnets. */
+  void addSubnet(boolean isOnAllHosts) {
+    if (site.links() > Site.INITIAL_LINKS) {
+      site.story().addNoEffect(" the link exists");
+      return;
+    }
+    int link = site.addLink();
+    List<Host> hosts =
+        isOnAllHosts || site.day().setup().isPair() ? site.hosts() : List.of(site.hostOf(link));
+    hosts.forEach(host -> host.kea().configureLinks(link));
+    site.clients().populate(link, site.day().clientsPerLink());
+  }
+
+  void restoreClusterAfter(int seconds) {
+    Runnable restore = site.node().saveSnapshot();
+    agenda.after(
         seconds,
+        "The cluster is lost, and the operator restores its snapshot",
         () -> {
-          site.story().addEvent("The operator imports the copy");
-          FileImport.start(copy.leaseFile(), site);
+          restore.run();
+          site.failures().onNodeKilled(RESTORE_SECONDS);
         });
   }
 
-  void acceptSweep() {
+  /** Raises the level. If the cluster is down, the operator tries again in the next beat. */
+  void finalizeUpgrade() {
+    if (site.node().isUp()) {
+      site.story().addEvent("The operator runs bindery upgrade finalize");
+      int before = site.node().level();
+      site.node().finalizeUpgrade();
+      site.story()
+          .addReaction(
+              "The cluster goes from level " + before + " to level " + site.node().level());
+    } else {
+      agenda.after(Day.BEAT, this::finalizeUpgrade);
+    }
+  }
+
+  private void execute(Command.Builder command) {
     site.node()
-        .execute(
-            Command.newBuilder()
-                .setAcceptSweep(AcceptSweep.newBuilder().setSource(SimulatedNode.SOURCE)));
+        .execute(command)
+        .ifPresent(
+            reason -> site.story().addReaction("The cluster refuses the command: " + reason));
+  }
+
+  void acceptSweep() {
+    execute(
+        Command.newBuilder()
+            .setAcceptSweep(AcceptSweep.newBuilder().setSource(SimulatedNode.SOURCE)));
   }
 }

@@ -1,18 +1,13 @@
 package bindery.simulator.day;
 
-import bindery.log.v1.Command;
-import bindery.log.v1.Link;
-import bindery.log.v1.Prefix;
-import bindery.log.v1.PutLink;
-import bindery.log.v1.SourceSubnet;
-import bindery.model.Ipv6Address;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.judge.Story;
 import bindery.simulator.kea.KeaModel;
-import bindery.simulator.kea.KeaSettings;
+import bindery.simulator.kea.KeaModelClient;
+import bindery.simulator.kea.KeaPair;
 import bindery.simulator.time.EventLoop;
-import com.google.protobuf.ByteString;
+import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -26,49 +21,47 @@ import java.util.Optional;
  * all other links.
  */
 final class Site {
+  static final int INITIAL_LINKS = 2;
+
+  private final Day day;
   private final Path directory;
   private final EventLoop loop;
   private final SimulatedNode node;
   private final Story story;
-  private final Agenda agenda = new Agenda();
+  private final Agenda agenda;
   private final Host hostA;
   private final Host hostB;
   private final Map<Integer, Host> hostByRouter = new HashMap<>();
   private final Clients clients;
   private final Operator operator;
+  private final Optional<KeaPair> pair;
+  private int links = INITIAL_LINKS;
+  private int level = BindingStore.LEVEL_SUPPORTED;
   private int firstFeederDelay;
   private long randomNumbers;
 
   Site(
       Day day, Path directory, EventLoop loop, SimulatedNode node, Promises promises, Story story) {
+    this.day = day;
     this.directory = directory;
     this.loop = loop;
     this.node = node;
     this.story = story;
-    KeaSettings settings =
-        new KeaSettings(day.lifetime(), day.hasAffinity(), day.pool(), 2, Optional.empty());
-    hostA = new Host("A", this, settings);
-    hostB = new Host("B", this, settings);
+    agenda = new Agenda(story);
+    hostA = new Host("A", this, promises);
+    hostB = new Host("B", this, promises);
     hostByRouter.put(1, hostA);
     hostByRouter.put(2, hostA);
     clients = new Clients(this, promises);
     operator = new Operator(this);
-    for (int link = 1; link <= 2; link++) {
-      Link.Builder definition =
-          Link.newBuilder()
-              .setName("link" + link)
-              .addPrefixes(prefix("2001:db8:" + link + "::", 64))
-              .addPools(prefix("3fff:" + link + "::", 32))
-              .addSubnets(
-                  SourceSubnet.newBuilder().setSource(SimulatedNode.SOURCE).setSubnetId(link));
-      node.execute(Command.newBuilder().setPutLink(PutLink.newBuilder().setLink(definition)));
-    }
+    pair =
+        day.setup().isPair()
+            ? Optional.of(new KeaPair(hostA.kea(), hostB.kea(), loop::seconds))
+            : Optional.empty();
   }
 
-  private static Prefix.Builder prefix(String address, int length) {
-    return Prefix.newBuilder()
-        .setAddress(ByteString.copyFrom(Ipv6Address.parse(address).toArray()))
-        .setLength(length);
+  Day day() {
+    return day;
   }
 
   Path directory() {
@@ -97,6 +90,10 @@ final class Site {
 
   Operator operator() {
     return operator;
+  }
+
+  Failures failures() {
+    return new Failures(this);
   }
 
   List<Host> hosts() {
@@ -128,14 +125,30 @@ final class Site {
 
   /** Returns the server that answers the clients of a link; empty if none does. */
   Optional<KeaModel> serverOf(int link) {
-    return hostOf(link).runningKea();
+    return pair.isPresent() ? pair.get().activeServer() : hostOf(link).runningKea();
+  }
+
+  /** Returns the servers that {@code kea-ha} on a host reads. */
+  List<KeaModelClient> serversKnownTo(Host feederHost) {
+    return (pair.isPresent() ? hosts() : List.of(feederHost))
+        .stream().map(host -> new KeaModelClient(host.kea(), pair, host::hasPower)).toList();
+  }
+
+  void exchangeHeartbeats() {
+    pair.ifPresent(KeaPair::exchangeHeartbeats);
   }
 
   int links() {
-    return 2;
+    return links;
+  }
+
+  /** Returns the number of the new link. */
+  int addLink() {
+    return ++links;
   }
 
   void pointRouter(int router, Host host, Clients.Reaction reaction) {
+    story.addEvent("Router " + router + " now relays to host " + host.name());
     hostByRouter.put(router, host);
     for (int link = 1; link <= links(); link++) {
       if (routerOf(link) == router) {
@@ -151,9 +164,32 @@ final class Site {
     return ++randomNumbers << 1;
   }
 
-  /** Starts Kea, and gives each customer a lease from the last half of a lifetime. */
-  void startKea(Day day) {
+  /** Makes the feeder of host A start later. Call it before {@link #start}. */
+  void delayFirstFeeder(int seconds) {
+    firstFeederDelay = seconds;
+  }
+
+  /** Makes the cluster have the previous level for this time. Call it before {@link #start}. */
+  void delayFinalize(int seconds) {
+    level = BindingStore.LEVEL_SUPPORTED - 1;
+    agenda.after(seconds, operator::finalizeUpgrade);
+  }
+
+  /** Starts the cluster, Kea and the feeders. */
+  void start() {
+    node.bootstrap(level);
     hostA.kea().start();
+    agenda.after(firstFeederDelay, "The feeder starts on host A", hostA.feeder()::start);
+    if (pair.isPresent()) {
+      hostB.kea().start();
+      agenda.after(0, hostB.feeder()::start);
+      exchangeHeartbeats();
+    }
+    grantFirstLeases();
+  }
+
+  // Their times are spread over the half lifetime before the day, so the renewals are spread too.
+  private void grantFirstLeases() {
     int count = day.customers();
     for (int number = 1; number <= count; number++) {
       int age = day.lifetime() / 2 * (count + 1 - number) / (count + 1) / Day.BEAT * Day.BEAT;
@@ -163,22 +199,5 @@ final class Site {
     }
     agenda.moveTo(0);
     hostA.setClock(0);
-  }
-
-  /** Makes the feeder of host A start later. It has an effect only at the start of the day. */
-  void delayFirstFeeder(int seconds) {
-    firstFeederDelay = seconds;
-  }
-
-  void startFeeders() {
-    agenda.after(firstFeederDelay, hostA::startFeeder);
-  }
-
-  void killNodeFor(int seconds) {
-    if (node.isUp()) {
-      node.kill();
-      hosts().forEach(Host::breakStreams);
-      agenda.after(seconds, node::start);
-    }
   }
 }

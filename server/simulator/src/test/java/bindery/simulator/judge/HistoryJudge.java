@@ -48,7 +48,7 @@ final class HistoryJudge {
           view.timeline(
               Ipv6Prefix.parse(Lease.address(prefix) + "/56"), DAY_START, DAY_START + now);
       int[] holders = readHolders(timeline, now);
-      judgeCertain(prefix, holders, now);
+      judgeCertain(prefix, holders);
       if (isEndOfDay) {
         countUnknown(prefix, holders, timeline);
         askedSamples += holders.length;
@@ -81,7 +81,7 @@ final class HistoryJudge {
     }
   }
 
-  private void judgeCertain(int prefix, int[] holders, int now) {
+  private void judgeCertain(int prefix, int[] holders) {
     BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
     BitSet wrong = wasWrong.computeIfAbsent(prefix, unused -> new BitSet());
     for (int sample = 0; sample < holders.length; sample++) {
@@ -91,9 +91,7 @@ final class HistoryJudge {
         continue;
       }
       Optional<Score> error =
-          holder == NOBODY
-              ? checkNobody(prefix, time, now)
-              : checkHolder(prefix, holder, time, now);
+          holder == NOBODY ? checkNobody(prefix, time) : checkHolder(prefix, holder, time);
       if (error.isEmpty()) {
         right.set(sample);
       } else if (!wrong.get(sample)) {
@@ -104,24 +102,23 @@ final class HistoryJudge {
   }
 
   /** Accepts "nobody" unless a customer used the prefix, within one sample of tolerance. */
-  private Optional<Score> checkNobody(int prefix, int time, int askedAt) {
+  private Optional<Score> checkNobody(int prefix, int time) {
     for (Promise promise : promises.of(prefix)) {
       if (promise.isCustomer && promise.since + STEP <= time && time <= promise.usedUntil - STEP) {
-        boolean wasReadable = promise.readableSince <= askedAt && time <= promise.readableUntil;
-        return Optional.of(wasReadable ? Score.WRONG_NOBODY : Score.WRONG_UNFED);
+        return Optional.of(promise.isReadableAt(time) ? Score.WRONG_NOBODY : Score.WRONG_UNFED);
       }
     }
     return Optional.empty();
   }
 
-  private Optional<Score> checkHolder(int prefix, int holder, int time, int askedAt) {
+  private Optional<Score> checkHolder(int prefix, int holder, int time) {
     if (promises.find(prefix, holder, time).isPresent()) {
       return Optional.empty();
     }
     boolean wasEndReadable = true;
     for (Promise promise : promises.of(prefix)) {
       if (promise.client == holder && promise.since <= time) {
-        wasEndReadable = promise.releaseReadableSince <= askedAt;
+        wasEndReadable = promise.isEndReadable;
       }
     }
     return Optional.of(wasEndReadable ? Score.WRONG_HOLDER : Score.WRONG_UNFED);

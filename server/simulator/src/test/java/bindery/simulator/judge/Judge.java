@@ -46,9 +46,13 @@ public final class Judge {
     if (isCalm && !current.isEmpty()) {
       tally.count(Score.NOISE, Tally.WHOLE_SOURCE, () -> "The day is calm, but has a warning");
     }
-    boolean isWarned = !current.isEmpty();
+    boolean isWarned = current.stream().anyMatch(SourceWarning::canCostRoutes);
+    boolean isComplete = true;
     for (int link = 1; link <= links; link++) {
-      var unused = routes.judge(link, isWarned, now);
+      isComplete &= routes.judge(link, isWarned, now);
+    }
+    if (isWarned && isComplete) {
+      var unused = tally.count(Score.NEEDLESS_WARNING, Tally.WHOLE_SOURCE);
     }
     if (isEndOfDay || now % HISTORY_INTERVAL_SECONDS == 0) {
       try (StoreView view = node.view()) {
@@ -62,7 +66,7 @@ public final class Judge {
     for (SourceWarning warning : current) {
       String name = warning.kind().label();
       if (names.add(name) && !warnings.contains(name)) {
-        story.addReaction("bindery health warns " + name + ": " + warning.cause());
+        story.addReaction("bindery health warns: " + warning.cause() + " (" + name + ")");
       }
     }
     warnings.stream()

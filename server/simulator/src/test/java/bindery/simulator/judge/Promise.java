@@ -2,10 +2,11 @@ package bindery.simulator.judge;
 
 import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.Lease;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Describes one client's unbroken use of a prefix, as its Replies have granted it. */
 public final class Promise {
-  private static final int NEVER = Integer.MAX_VALUE;
 
   final int prefix;
   final int client;
@@ -28,11 +29,15 @@ public final class Promise {
 
   KeaModel server;
 
+  /** The port through which the client got that Reply. */
+  int port;
+
   // What a feeder could read, whether or not it did.
   boolean isLastReplyReadable;
-  int readableSince = NEVER;
-  int readableUntil;
-  int releaseReadableSince;
+  boolean isEndReadable = true;
+  private final List<Span> readable = new ArrayList<>();
+
+  private record Span(int from, int until) {}
 
   Promise(Lease lease, KeaModel server, boolean isCustomer, int now) {
     prefix = lease.prefix();
@@ -56,8 +61,24 @@ public final class Promise {
     usedUntil = Math.min(usedUntil, now);
   }
 
+  /**
+   * Kea keeps the old relay data at a Request, and Bindery can only pass on what Kea has stored.
+   */
+  boolean acceptsPort(int candidate) {
+    return candidate == port || candidate == lease.port() || lease.port() == Lease.NO_PORT;
+  }
+
   void release(int now) {
     validUntil = now;
-    releaseReadableSince = NEVER;
+    isEndReadable = false;
+  }
+
+  /** Records that a feeder could read a Reply for this time. */
+  void markReadable(int from, int until) {
+    readable.add(new Span(from, until));
+  }
+
+  boolean isReadableAt(int time) {
+    return readable.stream().anyMatch(span -> span.from() <= time && time < span.until());
   }
 }

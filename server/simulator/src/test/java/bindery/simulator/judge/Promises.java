@@ -10,36 +10,35 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.IntConsumer;
 
-/** Records the truth of a day: each Reply, each Release, and when a feeder could read them. */
+/** Records the truth of a day: each Reply, each Release, and whether a feeder could read them. */
 public final class Promises {
   private final Map<Integer, List<Promise>> byPrefix = new TreeMap<>();
-  // For each of Kea's rows, what to record at the time when a feeder can read it.
-  private final Map<Lease, List<IntConsumer>> unread = new HashMap<>();
+  // For each of Kea's rows, what to record once a feeder can read it.
+  private final Map<Lease, List<Runnable>> unread = new HashMap<>();
 
   /** Records a Reply with a prefix that the client did not use. */
-  public Promise begin(Lease lease, KeaModel server, boolean isCustomer, int now) {
+  public Promise begin(Lease lease, KeaModel server, int port, boolean isCustomer, int now) {
     Promise promise = new Promise(lease, server, isCustomer, now);
     byPrefix.computeIfAbsent(lease.prefix(), unused -> new ArrayList<>()).add(promise);
-    extend(promise, lease, server, now);
+    extend(promise, lease, server, port, now);
     return promise;
   }
 
   /** Records a Reply that extends a promise. */
-  public void extend(Promise promise, Lease lease, KeaModel server, int now) {
+  public void extend(Promise promise, Lease lease, KeaModel server, int port, int now) {
     int until = now + (int) lease.valid();
     promise.usedUntil = until;
     promise.validUntil = until;
     promise.lease = lease;
     promise.server = server;
+    promise.port = port;
     promise.isLastReplyReadable = false;
     whenReadable(
         lease,
-        time -> {
+        () -> {
           promise.isLastReplyReadable |= promise.lease.equals(lease);
-          promise.readableUntil = Math.max(promise.readableUntil, until);
-          promise.readableSince = Math.min(promise.readableSince, time);
+          promise.markReadable(now, until);
         });
   }
 
@@ -48,19 +47,18 @@ public final class Promises {
     for (Promise promise : of(row.prefix())) {
       if (promise.client == row.client() && promise.validUntil > now) {
         promise.release(now);
-        whenReadable(row, time -> promise.releaseReadableSince = time);
+        whenReadable(row, () -> promise.isEndReadable = true);
       }
     }
   }
 
-  private void whenReadable(Lease row, IntConsumer record) {
+  private void whenReadable(Lease row, Runnable record) {
     unread.computeIfAbsent(row, unused -> new ArrayList<>()).add(record);
   }
 
   /** Records that a running feeder has had the chance to send this row to the cluster. */
-  public void markReadable(Lease row, int now) {
-    Objects.requireNonNullElse(unread.remove(row), List.<IntConsumer>of())
-        .forEach(record -> record.accept(now));
+  public void markReadable(Lease row) {
+    Objects.requireNonNullElse(unread.remove(row), List.<Runnable>of()).forEach(Runnable::run);
   }
 
   Set<Integer> prefixes() {

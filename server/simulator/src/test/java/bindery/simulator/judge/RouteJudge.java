@@ -92,7 +92,9 @@ final class RouteJudge {
   private boolean judgeRoute(Promise promise, @Nullable Route route, boolean isWarned, int now) {
     if (!promise.isCustomer
         || !promise.isUsedAt(now)
-        || new Route(promise.client, promise.lease.port()).equals(route)) {
+        || (route != null
+            && route.client() == promise.client
+            && promise.acceptsPort(route.port()))) {
       return true;
     }
     tally.count(
@@ -103,7 +105,7 @@ final class RouteJudge {
                 .formatted(
                     promise.client,
                     Lease.address(promise.prefix),
-                    promise.lease.port(),
+                    promise.port,
                     Story.time(promise.usedUntil),
                     route == null
                         ? "no route"
@@ -121,7 +123,7 @@ final class RouteJudge {
             .isPresent()) {
       return Score.DOUBLE;
     }
-    if (!promise.isLastReplyReadable && (isOwn || now >= promise.readableUntil)) {
+    if (!promise.isLastReplyReadable && (isOwn || !promise.isReadableAt(now))) {
       return isWarned ? Score.UNFED_WARNED : Score.UNFED_SILENT;
     }
     if (!promise.server.holds(promise.lease)) {

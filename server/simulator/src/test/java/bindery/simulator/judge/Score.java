@@ -1,10 +1,10 @@
 package bindery.simulator.judge;
 
-import java.util.Arrays;
-import java.util.List;
-import java.util.Locale;
-
-/** Lists what the judge counts, in minutes for each prefix unless stated. Less is better. */
+/**
+ * Lists what the judge counts, in minutes for each prefix unless stated. Less is better. A missing
+ * route is <em>warned</em> while {@code bindery health} shows a source warning that can cost
+ * routes, and <em>silent</em> otherwise.
+ */
 public enum Score {
   /** A route is missing or wrong. Its server has the lease, and a feeder could read it. */
   LOST_SILENT,
@@ -31,22 +31,19 @@ public enum Score {
   FORGOTTEN,
   /** History is unknown at the end of the day. */
   UNKNOWN,
+  /** A warning says that routes may be missing, and none is. It is counted once for the source. */
+  NEEDLESS_WARNING,
   /** A calm day has a warning. It is counted once for the source. */
   NOISE,
   /** An exception has ended a task of the product or of the simulator. */
   CRASH;
 
   public String label() {
-    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    return Labels.of(this);
   }
 
   /** Returns the score with this label, or throws {@link IllegalArgumentException}. */
   public static Score parse(String label) {
-    List<String> labels = Arrays.stream(values()).map(Score::label).toList();
-    if (!labels.contains(label)) {
-      throw new IllegalArgumentException(
-          "unknown score \"%s\" (expected one of %s)".formatted(label, String.join(", ", labels)));
-    }
-    return values()[labels.indexOf(label)];
+    return Labels.parse(Score.class, "score", label);
   }
 }

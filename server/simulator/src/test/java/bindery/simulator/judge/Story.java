@@ -26,6 +26,11 @@ public final class Story {
     lines.add(time(seconds.getAsLong()) + "  " + sentence);
   }
 
+  /** Explains why the last event changes nothing. */
+  public void addNoEffect(String reason) {
+    addEvent("(This has no effect, because " + reason + ".)");
+  }
+
   /** Adds something that Bindery reports. */
   public void addReaction(String sentence) {
     addEvent("    " + sentence);

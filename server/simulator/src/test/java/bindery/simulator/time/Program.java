@@ -29,10 +29,12 @@ public final class Program implements Scheduler {
     this.clock = clock;
   }
 
-  /** Returns the name of the program whose task is running; empty outside the event loop. */
+  /**
+   * Returns the name of the program whose task is running; empty if there is none, or it is dead.
+   */
   public static Optional<String> currentName() {
     return Thread.currentThread() instanceof SimulatedThread thread
-        ? thread.program().map(program -> program.name)
+        ? thread.program().filter(program -> !program.isDead).map(program -> program.name)
         : Optional.empty();
   }
 

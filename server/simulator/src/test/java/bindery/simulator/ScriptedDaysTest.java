@@ -1,0 +1,165 @@
+package bindery.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.simulator.day.Day;
+import bindery.simulator.day.DayRunner;
+import bindery.simulator.judge.Score;
+import bindery.simulator.judge.Scores;
+import bindery.simulator.judge.Story;
+import bindery.store.BindingStore;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Checks on small days that the events reach the product, and that the judge counts what it should.
+ */
+final class ScriptedDaysTest {
+  private final Story story = new Story();
+
+  private Scores play(String setup, String events) {
+    return play(setup, 14, events);
+  }
+
+  private Scores play(String setup, int clients, String events) {
+    Day day =
+        Day.parse(
+            "setup=%s clients=%s pool=64 lifetime=600 affinity=true seconds=1200; %s"
+                .formatted(setup, clients, events));
+    try (ProductLog unused = ProductLog.into(story)) {
+      Scores scores = DayRunner.run(day, story);
+      assertThat(scores.minutes(Score.CRASH)).as(text()).isZero();
+      return scores;
+    }
+  }
+
+  private String text() {
+    return String.join("\n", story.lines());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kea-csv", "kea-ha", "kea-ha-pair"})
+  void calmDay_hasOnlyRightAnswersAndNoWarning(String setup) {
+    Scores scores =
+        play(setup, "120 release 3; 180 change-port 4; 240 arrive 30; 300 new-subnet all-hosts");
+
+    assertThat(scores.minutes().keySet()).as(text()).isSubsetOf(Score.UNKNOWN);
+    // Each of the 28 customers, the newcomer and the 14 on the new link has a prefix for 20
+    // minutes.
+    assertThat(scores.askedMinutes()).isEqualTo(43 * 20);
+  }
+
+  @Test
+  void deadFeeder_losesRoutesWithAWarning_whichIsNeedlessUntilALeaseExpires() {
+    Scores scores = play("kea-csv", "120 kill-feeder A 99999");
+
+    assertThat(scores.faults()).contains(Score.UNFED_WARNED, Score.NEEDLESS_WARNING);
+    assertThat(scores.minutes(Score.NEEDLESS_WARNING)).isBetween(3.0, 6.0);
+    assertThat(scores.isSilent()).isFalse();
+  }
+
+  @Test
+  void warningThatCannotCostRoutes_doesNotEndSilence() {
+    Scores scores = play("kea-ha", "30 clock A 60 99999; 120 lose-updates A 120; 150 arrive 30");
+
+    assertThat(text()).contains("(clock)").doesNotContain("The warning clock ends");
+    assertThat(scores.faults()).contains(Score.UNFED_SILENT);
+    assertThat(scores.minutes(Score.NEEDLESS_WARNING)).isZero();
+  }
+
+  @Test
+  void leaseThatKeaHasLost_countsAsDropped() {
+    Scores scores = play("kea-csv", 5, "60 lose-file A"); // too few leases for a hold
+
+    assertThat(scores.minutes(Score.DROPPED_SILENT) + scores.minutes(Score.DROPPED_WARNED))
+        .as(text())
+        .isPositive();
+    assertThat(scores.minutes().keySet()).doesNotContain(Score.LOST_SILENT, Score.LOST_WARNED);
+  }
+
+  @Test
+  void overflow_fillsTheQueue_andAReconciliationRepairsIt() {
+    Scores scores = play("kea-ha", "120 overflow A 120; 210 arrive 30");
+
+    assertThat(text()).containsSubsequence("can reach the cluster again", "event=kea_gap_closed");
+    // The queue has lost the third storm, and the newcomer.
+    assertThat(text())
+        .containsSubsequence("can reach the cluster again", "event=kea_corrected updated=29");
+    assertThat(scores.faults()).doesNotContain(Score.LOST_SILENT, Score.LOST_WARNED);
+  }
+
+  @Test
+  void failoverOfAPair_withKeaHa_losesNoRoute() {
+    Scores scores = play("kea-ha-pair", "120 pair-failover kea-crash 99999; 300 arrive 30");
+
+    assertThat(scores.askedMinutes()).isEqualTo(29 * 20);
+    assertThat(scores.minutes().keySet())
+        .as(text())
+        .doesNotContain(
+            Score.UNFED_SILENT, Score.UNFED_WARNED, Score.LOST_SILENT, Score.LOST_WARNED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"kea-csv-pair, 120 pair-failover kea-crash 99999", "kea-csv, 120 move-file A 99999"})
+  void feederThatCannotSeeTheLeases_leavesThemUnfed(String setup, String event) {
+    Scores scores = play(setup, event);
+
+    assertThat(scores.faults()).containsAnyOf(Score.UNFED_SILENT, Score.UNFED_WARNED);
+  }
+
+  @Test
+  void restore_makesTheFeederResync() {
+    var unused = play("kea-csv", "120 restore 120");
+
+    assertThat(text())
+        .containsSubsequence(
+            "restores its snapshot", "event=cluster_restored", "starts a full resync");
+  }
+
+  @Test
+  void crashInResync_leavesTheResyncUnfinished_soTheRestartRepeatsIt() {
+    var unused = play("kea-csv", "120 crash-in-resync A 10 feeder 30");
+
+    assertThat(text())
+        .containsSubsequence(
+            "reloads the feeder",
+            "starts a full resync",
+            "The feeder starts on host A",
+            "starts a full resync");
+  }
+
+  @Test
+  void guestName_isTheOneThatTheNodeOffers() {
+    var unused = play("kea-csv", "120 spare copy warm; 600 retire remove-guest");
+
+    assertThat(text())
+        .contains("is the guest kea-csv.guest-")
+        .doesNotContain("The cluster refuses");
+  }
+
+  @Test
+  void finalize_raisesTheLevel() {
+    var unused = play("kea-csv", "0 finalize 600");
+
+    assertThat(text())
+        .contains(
+            "from level %s to level %s"
+                .formatted(BindingStore.LEVEL_SUPPORTED - 1, BindingStore.LEVEL_SUPPORTED));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kea-csv", "kea-ha"})
+  void sameDayTwice_hasTheSameStory(String setup) {
+    String events =
+        "60 spare copy warm; 120 move 1 rebind; 300 node-down 30; 450 failover power-off new-ports reload";
+    Scores first = play(setup, events);
+    List<String> firstStory = story.lines();
+
+    assertThat(play(setup, events)).isEqualTo(first);
+    assertThat(story.lines().subList(firstStory.size(), story.lines().size()))
+        .isEqualTo(firstStory);
+  }
+}

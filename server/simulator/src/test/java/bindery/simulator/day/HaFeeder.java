@@ -1,0 +1,166 @@
+package bindery.simulator.day;
+
+import bindery.apiclient.ApiException;
+import bindery.apiclient.ServerList;
+import bindery.feeder.FeederEnvironment;
+import bindery.kea.check.FindingReporter;
+import bindery.kea.ha.HaCheckFactory;
+import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.HaTransport;
+import bindery.kea.ha.listener.HaCommandHandler;
+import bindery.kea.ha.listener.HaListener;
+import bindery.kea.ha.listener.HaPages;
+import bindery.kea.ha.options.CommitWait;
+import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.ha.options.TrackingLimits;
+import bindery.kea.ha.server.KeaClient;
+import bindery.kea.ha.state.HaContext;
+import bindery.simulator.cluster.SimulatedNode;
+import bindery.simulator.kea.HaUpdate;
+import bindery.simulator.kea.KeaModelClient;
+import bindery.simulator.kea.KeaSettings;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Runs {@code bindery feed kea-ha} as its service does, but without HTTP. Its options have their
+ * defaults. Only its queue is smaller, in proportion to the site.
+ */
+final class HaFeeder implements Feeder, HaTransport {
+  private static final InetSocketAddress ADDRESS =
+      new InetSocketAddress(InetAddress.getLoopbackAddress(), KeaSettings.FEEDER_PORT);
+  private static final Duration ACK_WITHIN = Duration.ofSeconds(2);
+  private static final Duration RECONCILE_EVERY = Duration.ofHours(1);
+  private static final int PAGE_LEASES = 1_000;
+  private static final long IDLE_MILLIS = 3_600_000;
+
+  private final HaOptions options;
+  private final TrackingLimits limits;
+  private final List<KeaModelClient> keas;
+  private final ServerList servers;
+  private final FeederEnvironment environment;
+  private Optional<HaConnector> connector = Optional.empty();
+  private Optional<HaCommandHandler> listening = Optional.empty();
+  private Optional<ApiException> fatalError = Optional.empty();
+  private boolean isStopping;
+
+  /**
+   * Creates the feeder.
+   *
+   * @param keas the servers in {@code --kea}
+   * @param queuedMax the number of updates that its queue holds
+   */
+  HaFeeder(
+      String name,
+      Host host,
+      List<KeaModelClient> keas,
+      int queuedMax,
+      ServerList servers,
+      FeederEnvironment environment) {
+    this.keas = keas;
+    this.servers = servers;
+    this.environment = environment;
+    limits = new TrackingLimits(TrackingLimits.DEFAULT.conflicts(), queuedMax);
+    options =
+        new HaOptions(
+            SimulatedNode.SOURCE,
+            name,
+            ADDRESS,
+            HaSecurity.INSECURE,
+            keas.stream().map(KeaModelClient::uri).toList(),
+            CommitWait.AUTO,
+            ACK_WITHIN,
+            RECONCILE_EVERY,
+            PAGE_LEASES,
+            host.stateDirectory(),
+            Optional.of(host.kea().configFile()),
+            /* controlSocket= */ Optional.empty(),
+            Set.of());
+  }
+
+  @Override
+  public void run() throws IOException, ApiException, InterruptedException {
+    try (HaConnector started =
+            HaConnector.start(
+                options, limits, this, environment, servers, servers, this::onFatalError);
+        FindingReporter findings = HaCheckFactory.create(options, started, servers)) {
+      connector = Optional.of(started);
+      findings.start();
+      awaitStop();
+    }
+    if (fatalError.isPresent()) {
+      throw fatalError.get();
+    }
+  }
+
+  private synchronized void awaitStop() throws InterruptedException {
+    while (!isStopping) {
+      environment.scheduler().await(this, IDLE_MILLIS);
+    }
+  }
+
+  private void onFatalError(ApiException error) {
+    fatalError = Optional.of(error);
+    stop();
+  }
+
+  @Override
+  public synchronized void stop() {
+    isStopping = true;
+    environment.scheduler().signalAll(this);
+  }
+
+  @Override
+  public void reload() {
+    connector.ifPresent(HaConnector::requestReconciliation);
+  }
+
+  @Override
+  public boolean seesKea() {
+    return true;
+  }
+
+  @Override
+  public boolean receive(HaUpdate update) {
+    // Kea ignores the response of a backup peer.
+    return listening.map(commands -> commands.handle(update.toCommand())).isPresent();
+  }
+
+  @Override
+  public KeaClient clientFor(URI server) {
+    return keas.stream().filter(kea -> kea.uri().equals(server)).findFirst().orElseThrow();
+  }
+
+  @Override
+  public HaListener listen(HaCommandHandler commands, HaPages pages, HaContext context) {
+    listening = Optional.of(commands);
+    return new HaListener() {
+      @Override
+      public InetSocketAddress address() {
+        return ADDRESS;
+      }
+
+      @Override
+      public boolean isResponding() {
+        return listening.isPresent();
+      }
+
+      @Override
+      public void stopListening() {
+        listening = Optional.empty();
+      }
+
+      @Override
+      public void close() {
+        stopListening();
+      }
+    };
+  }
+}
