@@ -153,7 +153,7 @@ final class BackgroundTasksTest {
             Optional.empty(),
             List.of(),
             Map.of(),
-            Scheduler.SYSTEM),
+            Scheduler.system()),
         /* sendsHeartbeats= */ true,
         servers,
         servers,

@@ -58,7 +58,7 @@ final class ChangeLinksHandlerTest {
                 proposer,
                 () -> CompletableFuture.completedFuture(new ReadPoint(0, 0, 0)),
                 store::view,
-                Scheduler.SYSTEM));
+                Scheduler.system()));
   }
 
   @AfterEach

@@ -211,7 +211,7 @@ final class ReleasedDataTest {
           KeaTailerFactory.create(
               options,
               new KeaConfigMonitor(
-                  Optional.empty(), Optional.empty(), List.of(), Map.of(), Scheduler.SYSTEM),
+                  Optional.empty(), Optional.empty(), List.of(), Map.of(), Scheduler.system()),
               false,
               servers,
               auxiliaryServers,

@@ -115,7 +115,7 @@ final class RunningFeederTest {
                   Optional.of(Path.of(leases + ".position")),
                   TIMEOUT),
               new KeaConfigMonitor(
-                  Optional.empty(), Optional.of(config), List.of(), Map.of(), Scheduler.SYSTEM),
+                  Optional.empty(), Optional.of(config), List.of(), Map.of(), Scheduler.system()),
               false,
               servers,
               servers,

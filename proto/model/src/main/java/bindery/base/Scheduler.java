@@ -6,11 +6,14 @@ import java.util.concurrent.ExecutorService;
 
 /**
  * Provides a program with its wall clock, its monotonic clock, waits and threads. The feeders and
- * the feed service get them only from here, so that the simulator can run them in virtual time.
- * Thread-safe.
+ * the feed service get them from here, so that the simulator can run them in virtual time. Only a
+ * wait for a real socket or a child process uses real time. Thread-safe.
  */
 public interface Scheduler extends InstantSource {
-  Scheduler SYSTEM = new SystemScheduler();
+  /** Returns the scheduler with this host's clocks and real threads. */
+  static Scheduler system() {
+    return SystemScheduler.INSTANCE;
+  }
 
   /** Returns the monotonic time, like {@link System#nanoTime}. */
   long nanoTime();

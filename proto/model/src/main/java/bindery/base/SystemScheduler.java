@@ -9,6 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /** Provides this host's clocks and real threads. A test can extend it to replace a clock. */
 public class SystemScheduler implements Scheduler {
+  static final Scheduler INSTANCE = new SystemScheduler();
+
   @Override
   public Instant instant() {
     return Instant.now();

@@ -6,7 +6,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Holds back a batch that is not full for a moment after an acknowledgement, because a commit costs
  * the cluster as much CPU time as dozens of updates. An update after a quiet time is never held.
- * Times are by {@link System#nanoTime}. Guarded by its stream's lock.
+ * Times are by the monotonic clock. Guarded by its stream's lock.
  */
 final class BatchPacer {
   /** The pause if nobody waits for the commit. */

@@ -43,7 +43,7 @@ public record FeedOptions(
           () -> 0,
           false,
           item -> {},
-          Scheduler.SYSTEM);
+          Scheduler.system());
 
   public FeedOptions {
     if (windowItems < 1 || windowBytes < 1) {

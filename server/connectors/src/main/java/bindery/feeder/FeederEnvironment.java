@@ -28,7 +28,7 @@ public record FeederEnvironment(
 
   /** Returns the environment of this process. */
   public static FeederEnvironment system() {
-    return of(Scheduler.SYSTEM, System.getenv());
+    return of(Scheduler.system(), System.getenv());
   }
 
   /** Returns the environment of this process, with other clocks or variables. */

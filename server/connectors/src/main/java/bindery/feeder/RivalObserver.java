@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the checks of another session of a feeder's name into the events of {@link NameState}. An
- * instance serves one wait. Times are like {@link System#nanoTime}. Not thread-safe.
+ * instance serves one wait. Times are by the monotonic clock. Not thread-safe.
  */
 final class RivalObserver {
   // More real clients than an operator uses to test a copy of a server.

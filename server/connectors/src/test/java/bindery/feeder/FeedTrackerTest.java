@@ -31,7 +31,7 @@ final class FeedTrackerTest {
   private final List<String> warnings = new ArrayList<>();
   private final FeedTracker tracker =
       new FeedTracker(
-          Scheduler.SYSTEM,
+          Scheduler.system(),
           (lines, lease, reason) -> rejects.add(lease + " " + lines + ": " + reason),
           (lines, message) -> warnings.add(lines + ": " + message));
   private final AckListener listener = tracker.begin(AckedProgress.NONE);

@@ -92,7 +92,7 @@ abstract class TailerTestBase {
           KeaTailerFactory.create(
               options,
               new KeaConfigMonitor(
-                  controlSocket, configuration, List.of(), Map.of(), Scheduler.SYSTEM),
+                  controlSocket, configuration, List.of(), Map.of(), Scheduler.system()),
               controlSocket.isPresent(),
               servers,
               adminServers,

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Records when one feeder session was last active, its lag, and how far its resync has come. Times
- * are by {@link System#nanoTime}. Thread-safe.
+ * are by the monotonic clock. Thread-safe.
  */
 final class SessionActivity {
   private static final int WHOLE_PERMILLE = 1_000;

@@ -8,7 +8,7 @@ import java.util.OptionalLong;
 /**
  * Describes a feeder's session on this node at one moment, for monitoring.
  *
- * @param endNanos when the feeder was last known to be connected, by {@link System#nanoTime}; empty
+ * @param endNanos when the feeder was last known to be connected, by the monotonic clock; empty
  *     while the session is open
  * @param sync this session's part of the resync in progress, if there is one
  * @param isSyncResumed whether that resync began in an earlier session

@@ -112,7 +112,7 @@ public final class Node implements AutoCloseable {
   private final AtomicReference<@Nullable String> fatalError = new AtomicReference<>();
   private final AtomicReference<State> state = new AtomicReference<>(State.STARTING);
   private final StatusPage statusPage = new StatusPage();
-  private final SessionRegistry feederSessions = new SessionRegistry(Scheduler.SYSTEM::nanoTime);
+  private final SessionRegistry feederSessions = new SessionRegistry(Scheduler.system()::nanoTime);
   private final IdQueryTracker idQueries = new IdQueryTracker();
   private final NodeHealth health = new NodeHealth(state::get);
   private volatile @Nullable NodeTls tls;
@@ -218,7 +218,7 @@ public final class Node implements AutoCloseable {
   }
 
   private ProblemMonitor startMonitoring(Replica replica) throws IOException {
-    ProblemMonitor problems = add(ProblemMonitor.start(replica, Scheduler.SYSTEM));
+    ProblemMonitor problems = add(ProblemMonitor.start(replica, Scheduler.system()));
     health.monitor(problems);
     add(
         NodeReporter.start(
@@ -227,7 +227,7 @@ public final class Node implements AutoCloseable {
             feederSessions,
             idQueries,
             problems,
-            Scheduler.SYSTEM));
+            Scheduler.system()));
     ReplicaMetrics.register(metrics, replica);
     StoreMetrics.register(metrics, replica.store()::view, () -> FeederActivity.of(replica));
     return problems;
@@ -305,7 +305,7 @@ public final class Node implements AutoCloseable {
         add(
             ApiServer.start(
                 config.get(NodeSettings.API_LISTEN),
-                FeedService.of(replica, feederSessions, metrics, Scheduler.SYSTEM),
+                FeedService.of(replica, feederSessions, metrics, Scheduler.system()),
                 List.of(admin, watch, lookupService),
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));

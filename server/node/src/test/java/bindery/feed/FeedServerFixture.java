@@ -37,13 +37,13 @@ final class FeedServerFixture implements AutoCloseable {
             proposer,
             () -> CompletableFuture.failedFuture(new IllegalStateException("no barrier here")),
             noStore,
-            Scheduler.SYSTEM);
+            Scheduler.system());
     CheckFeederHandler checks =
         new CheckFeederHandler(
             () -> CompletableFuture.completedFuture(0),
             noStore,
             new SessionLocator(sessions, List::of),
-            Scheduler.SYSTEM);
+            Scheduler.system());
     feed =
         new FeedService(
             proposer,
@@ -53,7 +53,7 @@ final class FeedServerFixture implements AutoCloseable {
             new FeedMetrics(metrics),
             sessions,
             noStore,
-            Scheduler.SYSTEM);
+            Scheduler.system());
     server =
         ApiServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

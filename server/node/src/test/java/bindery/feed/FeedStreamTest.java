@@ -245,7 +245,7 @@ final class FeedStreamTest {
             () -> 0,
             false,
             item -> {},
-            Scheduler.SYSTEM);
+            Scheduler.system());
     FeedStream stream = stream(shortTimeouts, first.address(), api().address());
     // Both logs have the same incarnation, so the feeder sees one cluster.
     putAll(stream, 1, 5);

@@ -62,7 +62,7 @@ final class ProposalBatcherTest {
         },
         new FeedMetrics(new PrometheusRegistry()),
         FeedLimits.DEFAULT.retryTimeout(),
-        Scheduler.SYSTEM,
+        Scheduler.system(),
         latency -> linger.toNanos());
   }
 

@@ -32,7 +32,7 @@ final class GapsKeptTest {
         .isGreaterThan(System.currentTimeMillis());
 
     GapTracker gaps =
-        new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM);
+        new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system());
 
     GapTracker.Gap open = gaps.currentGap().orElseThrow();
     assertThat(open.since()).isAfter(Instant.EPOCH);

@@ -45,7 +45,7 @@ final class CheckArguments {
         isChecking && controlSocket.isEmpty()
             ? Optional.of(config.orElse(Path.of(DEFAULT_CONFIG)))
             : config;
-    return new KeaConfigMonitor(controlSocket, file, List.of(), environment, Scheduler.SYSTEM);
+    return new KeaConfigMonitor(controlSocket, file, List.of(), environment, Scheduler.system());
   }
 
   static Set<KeaRequirement> parseAccepted(CommandLine command, List<String> names) {

@@ -79,7 +79,7 @@ public final class FeedDhcpdCommand extends BaseCommand {
                   new LeaseFileTailer(
                       options,
                       new DhcpdLeaseJournal(
-                          options.file(), options.pollInterval(), Scheduler.SYSTEM::nanoTime),
+                          options.file(), options.pollInterval(), Scheduler.system()::nanoTime),
                       servers,
                       auxiliaryServers,
                       reporter,

@@ -198,7 +198,7 @@ public final class FeedKeaCsvCommand extends BaseCommand {
                 monitor,
                 accepted,
                 servers,
-                FeederEnvironment.of(Scheduler.SYSTEM, invocation.environment()))) {
+                FeederEnvironment.of(Scheduler.system(), invocation.environment()))) {
       FileTailRunner.TailerFactory factory =
           (options, feedServers, auxiliaryServers, reporter) ->
               keaFeeder.start(controlSocket != null, feedServers, auxiliaryServers, reporter);

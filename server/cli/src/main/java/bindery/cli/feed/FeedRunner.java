@@ -37,7 +37,7 @@ final class FeedRunner {
   private String sweepSummary = SweepSummary.UNKNOWN;
   private volatile long revision; // of the last acknowledgement
   private final RejectedLines rejected = new RejectedLines();
-  private final FeedTracker tally = new FeedTracker(Scheduler.SYSTEM, rejected, rejected::warn);
+  private final FeedTracker tally = new FeedTracker(Scheduler.system(), rejected, rejected::warn);
   private final long startNanos = System.nanoTime();
 
   private enum SyncPhase {

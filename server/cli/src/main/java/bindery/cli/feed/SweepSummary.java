@@ -26,7 +26,7 @@ final class SweepSummary {
 
   /** Returns the summary of the resync that ended at this revision. */
   String await(long revision) throws InterruptedException {
-    return SweepCount.await(admin, source, revision, TIMEOUT, Scheduler.SYSTEM)
+    return SweepCount.await(admin, source, revision, TIMEOUT, Scheduler.system())
         .map(this::format)
         .orElse(UNKNOWN);
   }

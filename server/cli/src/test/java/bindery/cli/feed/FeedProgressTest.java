@@ -35,7 +35,7 @@ final class FeedProgressTest {
   }
 
   private static FeedTracker tally() {
-    return new FeedTracker(Scheduler.SYSTEM, new RejectedLines(), (lines, message) -> {});
+    return new FeedTracker(Scheduler.system(), new RejectedLines(), (lines, message) -> {});
   }
 
   @Test

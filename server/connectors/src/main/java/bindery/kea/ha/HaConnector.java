@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * Memory is bounded by the feed window, one page of leases and Kea's pending requests.
  */
 public final class HaConnector implements AutoCloseable {
-  /** Maximum time to close the endpoint, the feed and the state files. */
+  /** Maximum time to close the listener, the feed and the state files. */
   public static final Duration CLOSE_TIMEOUT =
       HaFeed.CLOSE_TIMEOUT
           .plus(HttpListener.CLOSE_TIMEOUT.multipliedBy(2)) // once to stop listening, once to close
@@ -75,7 +75,7 @@ public final class HaConnector implements AutoCloseable {
   private final FeederNameGuard guard;
   private final HaMaintenanceLoop maintenanceLoop;
   private final LinkSyncThread linkSync;
-  private final HaListener endpoint;
+  private final HaListener listener;
   private final PrometheusRegistry registry;
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
@@ -89,7 +89,7 @@ public final class HaConnector implements AutoCloseable {
       FeederNameGuard guard,
       HaMaintenanceLoop maintenanceLoop,
       LinkSyncThread linkSync,
-      HaListener endpoint,
+      HaListener listener,
       PrometheusRegistry registry,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
@@ -99,7 +99,7 @@ public final class HaConnector implements AutoCloseable {
     this.guard = guard;
     this.maintenanceLoop = maintenanceLoop;
     this.linkSync = linkSync;
-    this.endpoint = endpoint;
+    this.listener = listener;
     this.registry = registry;
     this.gaps = gaps;
     this.unreported = unreported;
@@ -202,10 +202,10 @@ public final class HaConnector implements AutoCloseable {
             options, limits, context, keaClients, feed, admin, reporter::report, linkSync::isDone);
     HaMaintenanceLoop maintenanceLoop = engine.loop();
     feed.start();
-    HaListener endpoint;
+    HaListener listener;
     try {
       feed.awaitOpen();
-      endpoint =
+      listener =
           transport.listen(
               engine.commands(), new HaPages(registry, maintenanceLoop, reporter, gaps), context);
     } catch (IOException | RuntimeException e) {
@@ -228,7 +228,7 @@ public final class HaConnector implements AutoCloseable {
         guard,
         maintenanceLoop,
         linkSync,
-        endpoint,
+        listener,
         registry,
         gaps,
         engine.unreported(),
@@ -306,7 +306,7 @@ public final class HaConnector implements AutoCloseable {
    */
   public boolean isResponding() {
     var unused = feed.revision(); // each update needs the feed's lock
-    return endpoint.isResponding();
+    return listener.isResponding();
   }
 
   public MetricSnapshots metrics() {
@@ -315,7 +315,7 @@ public final class HaConnector implements AutoCloseable {
 
   /** Returns the bound address, with the actual port if 0 was configured. */
   public InetSocketAddress address() {
-    return endpoint.address();
+    return listener.address();
   }
 
   @Override
@@ -324,12 +324,12 @@ public final class HaConnector implements AutoCloseable {
       return;
     }
     isClosed = true;
-    endpoint.stopListening();
+    listener.stopListening();
     maintenanceLoop.close();
     reporter.close();
     linkSync.close();
-    feed.close(); // before the endpoint, so that Kea gets its responses
-    endpoint.close();
+    feed.close(); // before the listener, so that Kea gets its responses
+    listener.close();
     if (guard.isWaiting()) {
       gaps.forgetIdleWait();
     }

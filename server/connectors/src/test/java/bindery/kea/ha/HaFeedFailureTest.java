@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that the connector does not outlive its feeding thread. */
 final class HaFeedFailureTest {
   @Test
+  @SuppressWarnings("try") // the gap tracker only needs to be closed
   void deathOfTheFeedingThread_isAFatalError(@TempDir Path directory) throws Exception {
     HaOptions options =
         HaConnectorFixture.options(
@@ -37,7 +38,7 @@ final class HaFeedFailureTest {
             Optional.empty());
     HaContext context =
         HaContext.open(
-            options, new PrometheusRegistry(), Scheduler.SYSTEM, () -> RelayVariables.NONE);
+            options, new PrometheusRegistry(), Scheduler.system(), () -> RelayVariables.NONE);
     FeedOptions failing =
         FeedOptions.DEFAULT.withItemListener(
             item -> {

@@ -47,7 +47,7 @@ final class LinkSyncThreadTest {
     links =
         new KeaLinkSync(
             new KeaConfigMonitor(
-                Optional.empty(), Optional.of(file), List.of(), Map.of(), Scheduler.SYSTEM),
+                Optional.empty(), Optional.of(file), List.of(), Map.of(), Scheduler.system()),
             "kea1",
             new LinkImporter(new LinkClient(servers, TIMEOUT), line -> {}),
             line -> {},
@@ -65,7 +65,7 @@ final class LinkSyncThreadTest {
                 InstantSource.system(),
                 time -> true,
                 ids -> {}),
-            Scheduler.SYSTEM);
+            Scheduler.system());
   }
 
   @Test

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 
 /**
- * Tracks when any node last had contact with a long-running feeder of one source. Times are by
- * {@link System#nanoTime}. Not thread-safe.
+ * Tracks when any node last had contact with a long-running feeder of one source. Times are by the
+ * monotonic clock. Not thread-safe.
  *
  * <p>A member's new report replaces its previous one, even with an earlier time: a node learns only
  * from a keepalive timeout that an open session has been dead for a while. A member that is

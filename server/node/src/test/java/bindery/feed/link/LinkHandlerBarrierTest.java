@@ -26,7 +26,7 @@ final class LinkHandlerBarrierTest {
           () -> {
             throw new IllegalStateException("no rows");
           },
-          Scheduler.SYSTEM);
+          Scheduler.system());
   private final CompletableFuture<Void> answered = new CompletableFuture<>();
   private final StreamObserver<PutLinkResponse> response =
       new StreamObserver<>() {

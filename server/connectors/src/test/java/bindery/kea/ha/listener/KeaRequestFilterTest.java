@@ -42,7 +42,7 @@ final class KeaRequestFilterTest {
                 Optional.empty(),
                 new LineLimit(1, Duration.ofMinutes(1), System::nanoTime),
                 new GapTracker(
-                    directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM)));
+                    directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system())));
     HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
     head.headers().set("Host", "::1").set("Content-Type", "application/json");
     channel.writeInbound(head);

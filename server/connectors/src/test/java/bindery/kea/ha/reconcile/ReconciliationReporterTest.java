@@ -20,7 +20,7 @@ final class ReconciliationReporterTest {
   private final PrometheusRegistry registry = new PrometheusRegistry();
   private final BlockingQueue<Optional<JobStatus>> sweeps = new LinkedBlockingQueue<>();
   private final ReconciliationReporter reporter =
-      new ReconciliationReporter(new HaMetrics(registry), sweeps::take, Scheduler.SYSTEM);
+      new ReconciliationReporter(new HaMetrics(registry), sweeps::take, Scheduler.system());
 
   @AfterEach
   void close() {

@@ -24,7 +24,7 @@ class KeaServerMonitorTest {
     HaMetrics metrics = new HaMetrics(new PrometheusRegistry());
     try (FakeKeaHaServer first = new FakeKeaHaServer();
         FakeKeaHaServer second = new FakeKeaHaServer();
-        GapTracker gaps = new GapTracker(directory, metrics, Scheduler.SYSTEM);
+        GapTracker gaps = new GapTracker(directory, metrics, Scheduler.system());
         CapturedLog log = CapturedLog.of("bindery.kea.ha.server.KeaServerMonitor")) {
       first.pairWith(second);
       second.pairWith(first);
@@ -37,11 +37,11 @@ class KeaServerMonitorTest {
                       new KeaHaClient(first.uri(), HaSecurity.INSECURE),
                       new KeaHaClient(second.uri(), HaSecurity.INSECURE)),
                   new UnsyncedServerTracker(directory),
-                  Scheduler.SYSTEM),
+                  Scheduler.system()),
               gaps,
               metrics,
               new KeaClock(InstantSource.system(), System::nanoTime),
-              Scheduler.SYSTEM,
+              Scheduler.system(),
               TrackingLimits.DEFAULT.pollInterval());
       second.setFailing(true);
       assertThat(monitor.poll()).isTrue();

@@ -21,7 +21,7 @@ final class AsyncFileWriterTest {
     List<Integer> written = Collections.synchronizedList(new ArrayList<>());
     Thread closing = Thread.currentThread();
     CountDownLatch begun = new CountDownLatch(1);
-    AsyncFileWriter writer = new AsyncFileWriter("late", Scheduler.SYSTEM);
+    AsyncFileWriter writer = new AsyncFileWriter("late", Scheduler.system());
     writer.submit(
         () -> {
           begun.countDown();

@@ -19,7 +19,7 @@ final class GapTrackerTest {
   @TempDir private Path directory = Path.of("");
 
   private GapTracker start() throws IOException {
-    return new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.SYSTEM);
+    return new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system());
   }
 
   @Test
