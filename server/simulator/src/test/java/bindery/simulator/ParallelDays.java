@@ -21,7 +21,7 @@ final class ParallelDays {
   static List<DayResult> play(List<String> days, Consumer<DayResult> onResult)
       throws InterruptedException {
     ExecutorService threads =
-        Scheduler.SYSTEM.newExecutor("days", Runtime.getRuntime().availableProcessors());
+        Scheduler.system().newExecutor("days", Runtime.getRuntime().availableProcessors());
     try {
       List<Future<DayResult>> futures =
           days.stream().map(day -> threads.submit(() -> DayResult.play(day))).toList();

@@ -24,6 +24,7 @@ final class ScriptedDaysTest {
     return play(setup, 14, events);
   }
 
+  @SuppressWarnings("try") // closing the log is its only use
   private Scores play(String setup, int clients, String events) {
     Day day =
         Day.parse(

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Removes a day's events, and makes the others plain, for as long as the day keeps its fault. */
+/** Removes a day's events, and makes the others simple, for as long as the day keeps its fault. */
 final class Shrinker {
   private static final int ROUNDS_MAX = 3;
 
@@ -55,7 +55,7 @@ final class Shrinker {
     for (int event = 0; event < day.events().size(); event++) {
       for (int choice = 0; choice < day.events().get(event).values().size(); choice++) {
         List<Event> events = new ArrayList<>(day.events());
-        events.set(event, events.get(event).withPlainValue(choice));
+        events.set(event, events.get(event).withSimplestValue(choice));
         keepIfFaulty(day.withEvents(events));
       }
     }

@@ -47,6 +47,7 @@ public final class Simulator {
   }
 
   /** Runs a command, and returns its exit code. */
+  @SuppressWarnings("try") // closing the log is its only use
   int run(List<String> arguments) throws InterruptedException {
     String command = arguments.isEmpty() ? "" : arguments.get(0);
     List<String> values = arguments.stream().skip(1).toList();
@@ -134,6 +135,7 @@ public final class Simulator {
     out.println(line + "\t" + smallest + "\t" + DayRunner.run(smallest));
   }
 
+  @SuppressWarnings("try") // closing the log is its only use
   private void tell(Day day) {
     Story story = new Story();
     Scores scores;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 
-/** Holds the actions of operators and machines until their beat. */
+/** Holds the actions of operators and machines until their tick. */
 final class Agenda {
   private final TreeMap<Integer, List<Runnable>> actions = new TreeMap<>();
   private final Story story;
@@ -15,7 +15,7 @@ final class Agenda {
     this.story = story;
   }
 
-  /** Returns the time of the current beat, in seconds since the start of the day. */
+  /** Returns the time of the current tick, in seconds since the start of the day. */
   int now() {
     return now;
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Plays the DHCPv6 clients, and records their Replies as {@link Promises}. A client renews after
- * half of the lifetime, and asks again in the next beat if it gets no Reply. Odd numbers are on
+ * half of the lifetime, and asks again in the next tick if it gets no Reply. Odd numbers are on
  * link 2, and even ones on link 1.
  */
 final class Clients {
@@ -91,7 +91,7 @@ final class Clients {
             .flatMap(kea -> kea.grant(client.number, client.link, hint, client.port))
             .orElse(null);
     if (lease == null) {
-      client.due = now() + Day.BEAT;
+      client.due = now() + Day.TICK;
       return;
     }
     if (held != null && held.prefix() == lease.prefix()) {
@@ -140,7 +140,7 @@ final class Clients {
   void redial(int number) {
     if (customer(number).isPresent()) {
       release(number);
-      customer(number).due = now() + Day.BEAT;
+      customer(number).due = now() + Day.TICK;
     }
   }
 
@@ -182,12 +182,12 @@ final class Clients {
     ask(customer(number), Optional.of(server));
   }
 
-  /** Lets the clients of a link react to a new server. Half of them need a beat to notice. */
+  /** Lets the clients of a link react to a new server. Half of them need a tick to notice. */
   void onServerChanged(int link, Reaction reaction) {
     for (Client client : customers.values()) {
       if (client.link == link && client.isPresent() && reaction != Reaction.AT_T1) {
         client.port ^= reaction == Reaction.NEW_PORTS ? NEW_ROUTER_PORT : 0;
-        client.due = Math.min(client.due, now() + Day.BEAT * (client.number / 2 % 2));
+        client.due = Math.min(client.due, now() + Day.TICK * (client.number / 2 % 2));
       }
     }
   }

@@ -31,7 +31,7 @@ final class CsvFeeder implements Feeder {
   private final ServerList servers;
   private final FeederEnvironment environment;
   private final Story story;
-  private Optional<Path> file = Optional.empty();
+
   private Optional<LeaseFileTailer> tailer = Optional.empty();
 
   CsvFeeder(
@@ -52,12 +52,12 @@ final class CsvFeeder implements Feeder {
             List.of(),
             environment.variables(),
             environment.scheduler());
-    file = Optional.of(LeaseFileChecks.locate(monitor.poll(), environment.variables()));
+    Path file = LeaseFileChecks.locate(monitor.poll(), environment.variables());
     TailerOptions options =
         new TailerOptions(
             SimulatedNode.SOURCE,
             name,
-            file.get(),
+            file,
             /* isAuthoritative= */ true,
             POLL_INTERVAL,
             Optional.of(host.stateDirectory().resolve("position")),
@@ -86,12 +86,5 @@ final class CsvFeeder implements Feeder {
   }
 
   @Override
-  public boolean seesKea() {
-    return file.equals(Optional.of(host.kea().leaseFile()));
-  }
-
-  @Override
-  public boolean receive(HaUpdate update) {
-    return false;
-  }
+  public void receive(HaUpdate update) {}
 }

@@ -34,7 +34,7 @@ public record Day(
     int seconds,
     List<Event> events) {
   /** Events happen at multiples of this many seconds. */
-  static final int BEAT = Judge.SAMPLE_SECONDS;
+  static final int TICK = Judge.SAMPLE_SECONDS;
 
   /** The number of clients that have no lease at the start of the day, but may arrive. */
   static final int NEWCOMERS = 12;
@@ -62,11 +62,11 @@ public record Day(
         Integer.bitCount(pool) == 1 && pool <= Lease.PREFIXES_PER_LINK,
         "pool",
         "a power of two up to 256");
-    check(lifetime >= 4 * BEAT, "lifetime", "at least " + 4 * BEAT);
+    check(lifetime >= 4 * TICK, "lifetime", "at least " + 4 * TICK);
     check(
-        seconds % BEAT == 0 && seconds <= SECONDS_MAX,
+        seconds % TICK == 0 && seconds <= SECONDS_MAX,
         "seconds",
-        "a multiple of " + BEAT + " up to " + SECONDS_MAX);
+        "a multiple of " + TICK + " up to " + SECONDS_MAX);
     for (Event event : events) {
       check(
           event.kind().canHappenIn(setup),
@@ -138,7 +138,7 @@ public record Day(
     return 2 * clientsPerLink;
   }
 
-  /** Returns whether nothing justifies a warning. A pair with one feeder always does. */
+  /** Returns whether nothing justifies a warning. A pair with only one feeder is never calm. */
   public boolean isCalm() {
     return setup != Setup.KEA_CSV_PAIR && events.stream().allMatch(event -> event.kind().isCalm());
   }

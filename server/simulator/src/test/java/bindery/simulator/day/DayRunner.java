@@ -13,7 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Plays one day in beats of 30 s, and has it judged after each beat. Within a beat, the programs
+ * Plays one day in ticks of 30 s, and has it judged after each tick. Within a tick, the programs
  * first catch up with the clock. Then operators and machines act, then the clients, and then the
  * programs get some time to react. Several days can run in parallel, each on its own thread.
  */
@@ -82,8 +82,8 @@ public final class DayRunner {
         }
       }
       site.start();
-      for (int now = 0; now <= day.seconds(); now += Day.BEAT) {
-        playBeat(now);
+      for (int now = 0; now <= day.seconds(); now += Day.TICK) {
+        playTick(now);
       }
     } catch (RuntimeException e) {
       loop.reportFailure("the day", e);
@@ -97,7 +97,7 @@ public final class DayRunner {
     event.kind().apply(site, event);
   }
 
-  private void playBeat(int now) {
+  private void playTick(int now) {
     catchUpWith(now);
     boolean hasOperated = site.agenda().runDue();
     site.exchangeHeartbeats();
@@ -110,22 +110,22 @@ public final class DayRunner {
       node.runJobs();
       loop.runDue(loop.millis() + SLOW_REACTION_MILLIS);
     }
-    site.hosts().forEach(Host::afterBeat);
+    site.hosts().forEach(Host::afterTick);
     node.runJobs();
     judge.sample(site.links(), now, now == day.seconds());
   }
 
   private void catchUpWith(int now) {
-    long beatMillis = now * 1_000L;
-    long firstMillis = beatMillis - (Day.BEAT - 1) * 1_000L;
-    for (long time = firstMillis; now > 0 && time < beatMillis; time += OBSERVATION_MILLIS) {
+    long tickMillis = now * 1_000L;
+    long firstMillis = tickMillis - (Day.TICK - 1) * 1_000L;
+    for (long time = firstMillis; now > 0 && time < tickMillis; time += OBSERVATION_MILLIS) {
       loop.skipTo(time);
       node.observeFeeders();
     }
-    loop.skipTo(beatMillis);
+    loop.skipTo(tickMillis);
     site.agenda().moveTo(now);
-    site.hosts().forEach(host -> host.feeder().beforeBeat());
-    loop.runDue(beatMillis);
+    site.hosts().forEach(host -> host.feeder().beforeTick());
+    loop.runDue(tickMillis);
   }
 
   private void playClients(int now) {
@@ -136,10 +136,7 @@ public final class DayRunner {
     }
     site.clients().askIfDue();
     for (Host host : site.hosts()) {
-      if (host.kea().isRunning()) {
-        host.kea().reclaim();
-        hasKeaWritten |= host.kea().cleanUpIfDue();
-      }
+      hasKeaWritten |= host.runKeaTimers();
     }
   }
 }

@@ -40,8 +40,8 @@ public record Event(int time, EventKind kind, List<String> values) {
     return kind.choices().stream().anyMatch(Choice::isClient);
   }
 
-  /** Returns this event with the plainest value for one choice. */
-  public Event withPlainValue(int choice) {
+  /** Returns this event with the simplest value for one choice. */
+  public Event withSimplestValue(int choice) {
     List<String> plain = new ArrayList<>(values);
     kind.choices().get(choice).values().stream()
         .findFirst()
@@ -63,10 +63,10 @@ public record Event(int time, EventKind kind, List<String> values) {
     List<String> words = List.of(text.split("\\s+", -1));
     if (words.size() < 2
         || !words.get(0).matches("\\d{1,6}")
-        || Integer.parseInt(words.get(0)) % Day.BEAT != 0) {
+        || Integer.parseInt(words.get(0)) % Day.TICK != 0) {
       throw new IllegalArgumentException(
           "invalid event \"%s\" (expected a multiple of %s seconds, a kind and its values, such as \"600 reload A\")"
-              .formatted(text, Day.BEAT));
+              .formatted(text, Day.TICK));
     }
     EventKind kind = EventKind.parse(words.get(1));
     List<String> values = words.subList(2, words.size());

@@ -164,8 +164,8 @@ public enum EventKind {
   LOSE_UPDATES(
       TROUBLE,
       HA,
-      "a packet filter on %s drops Kea's updates to the feeder %s",
-      (site, event) -> site.host(event).dropUpdatesFor(event.number(1)),
+      "a packet filter on %s rejects Kea's updates to the feeder %s",
+      (site, event) -> site.host(event).rejectUpdatesFor(event.number(1)),
       HOST,
       DURATION),
   OVERFLOW(
@@ -306,9 +306,7 @@ public enum EventKind {
     this.choices = List.of(choices);
   }
 
-  /**
-   * Returns whether this kind changes no lease but by a client's wish, and justifies no warning.
-   */
+  /** Returns whether this kind is part of normal operation, and so justifies no warning. */
   boolean isCalm() {
     return frequency == ROUTINE
         || EnumSet.of(RELOAD, RESTART_KEA, NEW_SUBNET, FINALIZE).contains(this);

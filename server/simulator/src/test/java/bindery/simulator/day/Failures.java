@@ -1,20 +1,26 @@
 package bindery.simulator.day;
 
-/** Causes the failures that involve more than one {@link Host}'s own parts. */
-record Failures(Site site) {
+/** Causes the failures that involve the cluster, the clients or a pair. */
+final class Failures {
   private static final int STORMS = 3;
 
-  void killNodeFor(int seconds) {
-    if (site.node().isUp()) {
-      site.node().kill();
-      onNodeKilled(seconds);
-    }
+  private final Site site;
+  private final Outage clusterFailure;
+
+  Failures(Site site) {
+    this.site = site;
+    clusterFailure = new Outage(site.agenda(), this::startNode);
   }
 
-  /** Breaks the feeders' connections, and starts the node again after this time. */
-  void onNodeKilled(int seconds) {
+  void killNodeFor(int seconds) {
+    site.node().kill();
     site.hosts().forEach(host -> host.feeder().breakStreams());
-    site.agenda().after(seconds, "The cluster is up again", site.node()::start);
+    clusterFailure.lastFor(seconds);
+  }
+
+  private void startNode() {
+    site.story().addEvent("The cluster is up again");
+    site.node().start();
   }
 
   void failPrimary(boolean losesPower, int seconds) {
@@ -29,18 +35,18 @@ record Failures(Site site) {
   void overloadFeeder(Host host, int seconds) {
     host.feeder().cutOffFor(seconds);
     for (int storm = 0; storm < STORMS; storm++) {
-      site.agenda().after(storm * Day.BEAT, site.clients()::rebootAll);
+      site.agenda().after(storm * Day.TICK, site.clients()::rebootAll);
     }
   }
 
   /**
-   * Causes a resync that stalls, and a beat later the crash. The crash comes even without a resync.
+   * Causes a resync that stalls, and a tick later the crash. The crash comes even without a resync.
    */
   void crashInResync(Host host, int items, boolean isNodeCrash, int seconds) {
     host.feeder().reloadAndStall(items);
     site.agenda()
         .after(
-            Day.BEAT,
+            Day.TICK,
             () -> {
               if (isNodeCrash) {
                 killNodeFor(seconds);

@@ -13,9 +13,6 @@ interface Feeder {
   /** Acts as on SIGHUP. */
   void reload();
 
-  /** Returns whether the feeder looks where Kea now has its leases. */
-  boolean seesKea();
-
-  /** Offers an update of Kea, and returns whether the feeder was listening for it. */
-  boolean receive(HaUpdate update);
+  /** Offers an update of Kea, which is lost unless the feeder listens for it. */
+  void receive(HaUpdate update);
 }

@@ -5,6 +5,7 @@ import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.kea.HaUpdate;
 import bindery.simulator.time.Program;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,29 +13,35 @@ import java.util.zip.CRC32;
 
 /**
  * Starts, stops and reloads the feeder of one host. Like systemd, it restarts a feeder that has
- * exited by itself.
+ * exited by itself. What it reports to the judge depends only on the events, and not on what the
+ * feeder does.
  */
 final class FeederService {
   private final Host host;
   private final Site site;
   private final Optional<String> name;
-  // After a loss of power, the node notices only in the next beat.
+  private final Outage failure;
+  private final Outage cutOff;
+  // After a loss of power, the node notices only in the next tick.
   private final List<NodeChannel> deadChannels = new ArrayList<>();
   private Optional<FeederProcess> last = Optional.empty();
+  private Optional<Start> lastStart = Optional.empty(); // empty while the feeder should be down
   private boolean isEnabled;
-  private boolean isCutOff;
-  private boolean isCrashing;
+  private boolean isStalling;
 
   private record FeederProcess(Feeder feeder, Program program, NodeChannel channel) {}
+
+  private record Start(int time, Path leaseFile) {}
 
   FeederService(Host host, Site site) {
     this.host = host;
     this.site = site;
     name = site.day().setup().feederOn(host.name());
-  }
-
-  private Optional<FeederProcess> running() {
-    return last.filter(process -> !process.program().isDead());
+    failure = new Outage(site.agenda(), this::startIfDue);
+    cutOff =
+        new Outage(
+            site.agenda(),
+            () -> site.story().addEvent("Host " + host.name() + " can reach the cluster again"));
   }
 
   /** Returns the name that the node offers this feeder as a guest, without asking the node. */
@@ -50,14 +57,43 @@ final class FeederService {
     return host.name().hashCode();
   }
 
-  /** Starts the feeder, unless it is running or the host has none. */
-  void start() {
-    isEnabled = true;
-    if (name.isEmpty() || running().isPresent()) {
-      return;
+  // Starting
+
+  /** Enables the feeder, if the host has one, and repairs whatever keeps it down. */
+  void enable() {
+    isEnabled = name.isPresent();
+    host.powerOn();
+    failure.end();
+    startIfDue();
+  }
+
+  boolean shouldRun() {
+    return lastStart.isPresent();
+  }
+
+  void startIfDue() {
+    if (isEnabled && host.hasPower() && !failure.isActive() && !shouldRun()) {
+      site.story().addEvent("The feeder starts on host " + host.name());
+      lastStart = Optional.of(new Start(site.agenda().now(), host.kea().leaseFile()));
+      startProcess();
     }
+  }
+
+  void beforeTick() {
+    deadChannels.forEach(NodeChannel::breakStreams);
+    deadChannels.clear();
+    if (shouldRun() && running().isEmpty()) {
+      startProcess();
+    }
+  }
+
+  private Optional<FeederProcess> running() {
+    return last.filter(process -> !process.program().isDead());
+  }
+
+  private void startProcess() {
     Program program = site.loop().newProgram("the feeder on host " + host.name(), host.clock());
-    NodeChannel channel = new NodeChannel(site.node(), program, host.name(), () -> isCutOff);
+    NodeChannel channel = new NodeChannel(site.node(), program, host.name(), cutOff::isActive);
     FeederEnvironment environment =
         new FeederEnvironment(program, host.variables(), path -> installation(), site::nextRandom);
     // The queue takes one update from every customer, but not three.
@@ -65,13 +101,14 @@ final class FeederService {
     Feeder feeder =
         site.day().setup().usesHa()
             ? new HaFeeder(
-                name.get(),
+                name.orElseThrow(),
                 host,
                 site.serversKnownTo(host),
                 queuedMax,
                 channel.asServerList(),
                 environment)
-            : new CsvFeeder(name.get(), host, channel.asServerList(), environment, site.story());
+            : new CsvFeeder(
+                name.orElseThrow(), host, channel.asServerList(), environment, site.story());
     last = Optional.of(new FeederProcess(feeder, program, channel));
     program.newThread("main", () -> run(feeder, program)).start();
   }
@@ -86,8 +123,32 @@ final class FeederService {
     }
   }
 
-  /** Stops the feeder. If it would have to wait for the cluster, it is killed. */
-  void stop() {
+  // Stopping
+
+  void disable() {
+    isEnabled = false;
+    stop();
+  }
+
+  void stopFor(int seconds) {
+    stop();
+    stayDownFor(seconds);
+  }
+
+  void killFor(int seconds) {
+    kill();
+    stayDownFor(seconds);
+  }
+
+  private void stayDownFor(int seconds) {
+    if (!isEnabled) {
+      site.story().addNoEffect("no feeder is in use on that host");
+    }
+    failure.lastFor(seconds);
+  }
+
+  // A feeder that would have to wait for the cluster is killed.
+  private void stop() {
     running()
         .ifPresent(
             process -> {
@@ -98,13 +159,13 @@ final class FeederService {
   }
 
   private void kill() {
-    isEnabled = false;
+    lastStart = Optional.empty();
     last.ifPresent(process -> process.program().kill());
     breakStreams();
   }
 
-  void powerOff() {
-    isEnabled = false;
+  void onPowerLost() {
+    lastStart = Optional.empty();
     last.ifPresent(
         process -> {
           process.program().kill();
@@ -112,72 +173,47 @@ final class FeederService {
         });
   }
 
+  // While it runs
+
   void reload() {
-    running().ifPresent(process -> process.feeder().reload());
-  }
-
-  void breakStreams() {
-    isCrashing = false;
-    last.ifPresent(process -> process.channel().breakStreams());
-  }
-
-  private void restartAfter(int seconds, Runnable end) {
-    if (running().isPresent()) {
-      site.agenda().after(seconds, "The feeder starts on host " + host.name(), this::start);
-      end.run();
+    if (!shouldRun()) {
+      site.story().addNoEffect("that feeder is not running");
     }
-  }
-
-  void stopFor(int seconds) {
-    restartAfter(seconds, this::stop);
-  }
-
-  void killFor(int seconds) {
-    restartAfter(seconds, this::kill);
-  }
-
-  void powerOffFor(int seconds) {
-    restartAfter(seconds, this::powerOff);
-  }
-
-  void cutOffFor(int seconds) {
-    isCutOff = true;
-    breakStreams();
-    site.agenda()
-        .after(
-            seconds,
-            "Host " + host.name() + " can reach the cluster again",
-            () -> isCutOff = false);
+    running().ifPresent(process -> process.feeder().reload());
   }
 
   /**
    * Reloads the feeder, and stalls its resync after this many items, until {@link #breakStreams}.
    */
   void reloadAndStall(int items) {
-    isCrashing = true;
+    isStalling = true;
     running().ifPresent(process -> process.channel().stallResyncAfter(items));
     reload();
   }
 
-  /** Offers an update of Kea, and returns whether a feeder has received it and can pass it on. */
+  void cutOffFor(int seconds) {
+    cutOff.lastFor(seconds);
+    breakStreams();
+  }
+
+  void breakStreams() {
+    isStalling = false;
+    last.ifPresent(process -> process.channel().breakStreams());
+  }
+
+  /** Offers an update of Kea, and returns whether a feeder should be able to pass it on. */
   boolean receive(HaUpdate update) {
-    return running().filter(process -> process.feeder().receive(update)).isPresent()
-        && isConnected();
+    running().ifPresent(process -> process.feeder().receive(update));
+    return isConnected() && lastStart.orElseThrow().time() < site.agenda().now();
   }
 
-  /** Returns whether a feeder is running, and can reach both Kea's leases and the cluster. */
+  /**
+   * Returns whether a feeder should be running, and can reach both Kea's leases and the cluster.
+   */
   boolean isConnected() {
-    return !isCrashing
-        && running()
-            .filter(process -> process.channel().isUp() && process.feeder().seesKea())
-            .isPresent();
-  }
-
-  void beforeBeat() {
-    deadChannels.forEach(NodeChannel::breakStreams);
-    deadChannels.clear();
-    if (isEnabled) {
-      start();
-    }
+    return lastStart.filter(start -> start.leaseFile().equals(host.kea().leaseFile())).isPresent()
+        && !isStalling
+        && !cutOff.isActive()
+        && site.node().isUp();
   }
 }

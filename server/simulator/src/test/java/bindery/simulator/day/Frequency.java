@@ -35,6 +35,6 @@ enum Frequency {
   }
 
   int drawTime(SplittableRandom random) {
-    return this == AT_START ? 0 : Day.BEAT * (1 + random.nextInt(lastSecond / Day.BEAT));
+    return this == AT_START ? 0 : Day.TICK * (1 + random.nextInt(lastSecond / Day.TICK));
   }
 }

@@ -123,14 +123,9 @@ final class HaFeeder implements Feeder, HaTransport {
   }
 
   @Override
-  public boolean seesKea() {
-    return true;
-  }
-
-  @Override
-  public boolean receive(HaUpdate update) {
+  public void receive(HaUpdate update) {
     // Kea ignores the response of a backup peer.
-    return listening.map(commands -> commands.handle(update.toCommand())).isPresent();
+    var unused = listening.map(commands -> commands.handle(update.toCommand()));
   }
 
   @Override

@@ -12,27 +12,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Holds a model of Kea and a real feeder, with their disk and their clock. After a failure, what
- * was running starts again.
+ * Holds a model of Kea and a real feeder, with their disk and their clock. A program runs while it
+ * is enabled, its host has power, and no failure of its own keeps it down.
  */
 final class Host {
   private final String name;
   private final Site site;
-  private final InstantSource clock;
   private final Disk disk;
   private final KeaModel kea;
   private final FeederService feeder;
   private final UnreadRows unread;
+  private final Outage powerFailure;
+  private final Outage keaFailure;
+  private final Outage rejectedUpdates;
+  private final Outage wrongClock;
+  private boolean isKeaEnabled;
   private long secondsAhead;
-  private int powerReturnsAt = Integer.MIN_VALUE;
-  private boolean dropsUpdates;
 
   Host(String name, Site site, Promises promises) {
     this.name = name;
     this.site = site;
     Day day = site.day();
-    clock = site.loop().clock(() -> secondsAhead);
-    disk = new Disk(site.directory().resolve(name), clock);
+    InstantSource keaClock = site.keaClock(() -> secondsAhead);
+    disk = new Disk(site.directory().resolve(name), keaClock);
     KeaSettings settings =
         new KeaSettings(
             day.lifetime(),
@@ -40,9 +42,18 @@ final class Host {
             day.pool(),
             Site.INITIAL_LINKS,
             day.setup().relationshipOn(name));
-    kea = new KeaModel(settings, disk, clock, site.loop()::millis);
+    kea = new KeaModel(settings, disk, keaClock, site::keaMillis);
     feeder = new FeederService(this, site);
     unread = new UnreadRows(kea, promises);
+    Agenda agenda = site.agenda();
+    powerFailure = new Outage(agenda, this::onPowerReturned);
+    keaFailure = new Outage(agenda, this::startKeaIfDue);
+    rejectedUpdates =
+        new Outage(
+            agenda,
+            () ->
+                site.story().addEvent("Kea's updates reach the feeder on host " + name + " again"));
+    wrongClock = new Outage(agenda, this::correctClock);
     if (day.setup().usesHa()) {
       kea.onUpdate(this::sendToFeeder);
     } else {
@@ -50,9 +61,10 @@ final class Host {
     }
   }
 
-  // Nothing tells a feeder that an update was dropped on its way, so that update is never readable.
+  // Kea does not repeat a rejected update, and nothing shows it to the feeder, so it is never
+  // readable.
   private void sendToFeeder(HaUpdate update) {
-    if (dropsUpdates) {
+    if (rejectedUpdates.isActive()) {
       return;
     }
     if (feeder.receive(update)) {
@@ -67,7 +79,7 @@ final class Host {
   }
 
   InstantSource clock() {
-    return clock;
+    return site.loop().clock(() -> secondsAhead);
   }
 
   KeaModel kea() {
@@ -94,38 +106,62 @@ final class Host {
   }
 
   boolean hasPower() {
-    return site.agenda().now() >= powerReturnsAt;
+    return !powerFailure.isActive();
   }
 
+  // What an operator does
+
+  void powerOn() {
+    powerFailure.end();
+  }
+
+  /** Enables Kea, and repairs whatever keeps it down. */
+  void enableKea() {
+    isKeaEnabled = true;
+    powerOn();
+    keaFailure.end();
+    startKeaIfDue();
+  }
+
+  void disableKea() {
+    isKeaEnabled = false;
+    kea.stop();
+  }
+
+  /** Runs an action that replaces the lease files. A feeder can then read only their leases. */
+  void replaceLeaseFiles(Runnable action) {
+    action.run();
+    unread.clear();
+    kea.leases().values().forEach(unread::addMissed);
+  }
+
+  // Failures
+
   void stopKeaFor(int seconds) {
-    if (kea.isRunning()) {
-      kea.stop();
-      site.agenda().after(seconds, "Kea starts on host " + name, kea::start);
+    if (!isKeaEnabled) {
+      site.story().addNoEffect("Kea is not in use on that host");
+    }
+    kea.stop();
+    keaFailure.lastFor(seconds);
+  }
+
+  private void startKeaIfDue() {
+    if (isKeaEnabled && hasPower() && !keaFailure.isActive() && !kea.isRunning()) {
+      site.story().addEvent("Kea starts on host " + name);
+      kea.start();
     }
   }
 
   void powerOffFor(int seconds) {
-    powerReturnsAt = site.agenda().now() + seconds;
-    stopKeaFor(seconds);
-    feeder.powerOffFor(seconds);
+    powerFailure.lastFor(seconds);
+    kea.stop();
+    feeder.onPowerLost();
   }
 
-  void dropUpdatesFor(int seconds) {
-    dropsUpdates = true;
-    site.agenda()
-        .after(
-            seconds,
-            "Kea's updates reach the feeder on host " + name + " again",
-            () -> dropsUpdates = false);
-  }
-
-  void setClock(long ahead) {
-    secondsAhead = ahead;
-  }
-
-  void shiftClockFor(int ahead, int seconds) {
-    setClock(ahead);
-    site.agenda().after(seconds, "The clock of host " + name + " is corrected", () -> setClock(0));
+  private void onPowerReturned() {
+    site.story().addEvent("Host " + name + " boots");
+    startKeaIfDue();
+    feeder.startIfDue();
   }
 
   void loseLeaseFile() {
@@ -133,13 +169,38 @@ final class Host {
     replaceLeaseFiles(kea::deleteLeaseFiles);
   }
 
-  /** Runs an action that replaces the lease files. Their unread rows are then lost. */
-  void replaceLeaseFiles(Runnable action) {
-    action.run();
-    unread.clear();
+  void rejectUpdatesFor(int seconds) {
+    rejectedUpdates.lastFor(seconds);
   }
 
-  void afterBeat() {
+  /** Replaces any earlier error of the clock. */
+  void shiftClockFor(int ahead, int seconds) {
+    wrongClock.end();
+    secondsAhead = ahead;
+    wrongClock.lastFor(seconds);
+  }
+
+  private void correctClock() {
+    site.story().addEvent("The clock of host " + name + " is corrected");
+    secondsAhead = 0;
+  }
+
+  // Each tick
+
+  /** Runs Kea's timers, and returns whether they have replaced the lease file. */
+  boolean runKeaTimers() {
+    if (!kea.isRunning()) {
+      return false;
+    }
+    kea.reclaim();
+    boolean isCleanedUp = kea.cleanUpIfDue();
+    if (isCleanedUp && !feeder.shouldRun() && !site.day().setup().usesHa()) {
+      unread.onCleanup();
+    }
+    return isCleanedUp;
+  }
+
+  void afterTick() {
     unread.update(feeder.isConnected());
   }
 }

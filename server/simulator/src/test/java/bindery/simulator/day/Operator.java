@@ -46,28 +46,34 @@ final class Operator {
     if (spare == null) {
       return;
     }
+    spare.disableKea();
     if (hasCopy) {
       copyLeasesTo(spare);
     } else {
       spare.replaceLeaseFiles(spare.kea()::deleteLeaseFiles);
+      spare.kea().start(); // creates the empty file
+      spare.kea().stop();
     }
     if (startsKea) {
-      spare.kea().start();
+      spare.enableKea();
     }
-    spare.feeder().start();
+    spare.feeder().enable();
   }
 
   void testSpare(int clients, boolean releases, boolean wipes) {
     Optional<Host> spare = findIdleHost();
+    if (spare.isPresent() && !spare.get().kea().isRunning()) {
+      site.story().addNoEffect("its Kea is not running");
+    }
     for (int i = 0; i < clients && spare.flatMap(Host::runningKea).isPresent(); i++) {
       Runnable release = site.clients().test(spare.get());
       if (releases) {
-        agenda.after(2 * Day.BEAT, release);
+        agenda.after(2 * Day.TICK, release);
       }
     }
     if (wipes) {
       agenda.after(
-          2 * Day.BEAT,
+          2 * Day.TICK,
           () ->
               spare
                   .filter(host -> site.idleHost().equals(spare))
@@ -82,41 +88,45 @@ final class Operator {
     if (!target.kea().isRunning() && site.idleHost().isPresent()) {
       copyLeasesTo(target);
     }
-    target.kea().start();
-    target.feeder().start();
-    agenda.after(Day.BEAT, () -> site.pointRouter(router, target, reaction));
+    target.enableKea();
+    target.feeder().enable();
+    agenda.after(Day.TICK, () -> site.pointRouter(router, target, reaction));
   }
 
   /** Ends Kea on the host of router 1. The other host starts with the lease file that it has. */
   void failOver(boolean losesPower, boolean stopsFeeder, Reaction reaction, boolean reloads) {
     Host failed = site.hostOf(1);
     Host target = site.otherThan(failed);
-    failed.kea().stop();
+    failed.disableKea();
     if (losesPower) {
-      failed.feeder().powerOff();
+      failed.powerOffFor(Choice.FOREVER);
     } else if (stopsFeeder) {
-      failed.feeder().stop();
+      failed.feeder().disable();
     }
     agenda.after(
-        Day.BEAT,
+        Day.TICK,
         () -> {
           if (!Files.exists(target.kea().leaseFile())) {
             copyLeasesTo(target); // as with a shared disk
           }
-          target.kea().start();
-          target.feeder().start();
+          target.enableKea();
+          target.feeder().enable();
           site.pointRouter(1, target, reaction);
           site.pointRouter(2, target, reaction);
         });
     if (reloads) {
       agenda.after(
-          6 * Day.BEAT,
-          "The operator stops the feeder on host " + failed.name(),
-          failed.feeder()::stop);
-      agenda.after(
-          6 * Day.BEAT,
-          "The operator reloads the feeder on host " + target.name(),
-          target.feeder()::reload);
+          6 * Day.TICK,
+          () -> {
+            if (site.idleHost().equals(Optional.of(failed))) {
+              site.story()
+                  .addEvent(
+                      "The operator stops the old feeder, and reloads the one on host "
+                          + target.name());
+              failed.feeder().disable();
+              target.feeder().reload();
+            }
+          });
     }
   }
 
@@ -125,8 +135,8 @@ final class Operator {
     if (spare == null) {
       return;
     }
-    spare.kea().stop();
-    spare.feeder().stop();
+    spare.disableKea();
+    spare.feeder().disable();
     if (removesGuest) {
       RemoveFeeder.Builder removal =
           RemoveFeeder.newBuilder()
@@ -143,16 +153,16 @@ final class Operator {
         seconds,
         "Host " + host.name() + " reverts to its snapshot",
         () -> {
-          host.powerOffFor(Day.BEAT);
+          host.powerOffFor(Day.TICK);
           host.replaceLeaseFiles(revert);
         });
   }
 
   /** Copies the lease file of a host, or else of a lab with the same pool, and imports it later. */
   void importAfter(Optional<Host> origin, int seconds) {
-    InstantSource clock = site.loop().clock(() -> 0);
+    InstantSource clock = site.keaClock(() -> 0);
     Disk disk = new Disk(site.directory().resolve("import-" + imports++), clock);
-    KeaModel copy = new KeaModel(site.hostOf(1).kea().settings(), disk, clock, site.loop()::millis);
+    KeaModel copy = new KeaModel(site.hostOf(1).kea().settings(), disk, clock, site::keaMillis);
     if (origin.isPresent()) {
       copy.copyLeaseFilesFrom(origin.get().kea());
     } else {
@@ -185,17 +195,21 @@ final class Operator {
   }
 
   void restoreClusterAfter(int seconds) {
+    if (!site.node().isUp()) {
+      site.story().addNoEffect("the cluster is down");
+      return;
+    }
     Runnable restore = site.node().saveSnapshot();
     agenda.after(
         seconds,
         "The cluster is lost, and the operator restores its snapshot",
         () -> {
           restore.run();
-          site.failures().onNodeKilled(RESTORE_SECONDS);
+          site.failures().killNodeFor(RESTORE_SECONDS);
         });
   }
 
-  /** Raises the level. If the cluster is down, the operator tries again in the next beat. */
+  /** Raises the level. If the cluster is down, the operator tries again in the next tick. */
   void finalizeUpgrade() {
     if (site.node().isUp()) {
       site.story().addEvent("The operator runs bindery upgrade finalize");
@@ -205,7 +219,7 @@ final class Operator {
           .addReaction(
               "The cluster goes from level " + before + " to level " + site.node().level());
     } else {
-      agenda.after(Day.BEAT, this::finalizeUpgrade);
+      agenda.after(Day.TICK, this::finalizeUpgrade);
     }
   }
 

@@ -9,11 +9,14 @@ import bindery.simulator.kea.KeaPair;
 import bindery.simulator.time.EventLoop;
 import bindery.store.BindingStore;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 /**
  * Holds what events act on: two routers with their clients, the Kea hosts A and B, the cluster and
@@ -34,6 +37,7 @@ final class Site {
   private final Map<Integer, Host> hostByRouter = new HashMap<>();
   private final Clients clients;
   private final Operator operator;
+  private final Failures failures;
   private final Optional<KeaPair> pair;
   private int links = INITIAL_LINKS;
   private int level = BindingStore.LEVEL_SUPPORTED;
@@ -54,10 +58,25 @@ final class Site {
     hostByRouter.put(2, hostA);
     clients = new Clients(this, promises);
     operator = new Operator(this);
+    failures = new Failures(this);
     pair =
         day.setup().isPair()
-            ? Optional.of(new KeaPair(hostA.kea(), hostB.kea(), loop::seconds))
+            ? Optional.of(new KeaPair(hostA.kea(), hostB.kea(), agenda::now))
             : Optional.empty();
+  }
+
+  /**
+   * Returns the true time for the models of Kea. They act exactly at a tick, however far the
+   * feeders' timers have moved the clock. Only a feeder that asks Kea sees its time advance.
+   */
+  long keaMillis() {
+    return EventLoop.isInTask() ? loop.millis() : agenda.now() * 1_000L;
+  }
+
+  InstantSource keaClock(LongSupplier secondsAhead) {
+    return () ->
+        Instant.ofEpochSecond(EventLoop.START_SECONDS + secondsAhead.getAsLong())
+            .plusMillis(keaMillis());
   }
 
   Day day() {
@@ -93,7 +112,7 @@ final class Site {
   }
 
   Failures failures() {
-    return new Failures(this);
+    return failures;
   }
 
   List<Host> hosts() {
@@ -157,9 +176,7 @@ final class Site {
     }
   }
 
-  /**
-   * Stands in for the feeders' random numbers, which need only differ. They ignore the last bit.
-   */
+  /** Replaces the feeders' random numbers. They set the lowest bit, so the others must differ. */
   long nextRandom() {
     return ++randomNumbers << 1;
   }
@@ -178,26 +195,33 @@ final class Site {
   /** Starts the cluster, Kea and the feeders. */
   void start() {
     node.bootstrap(level);
-    hostA.kea().start();
-    agenda.after(firstFeederDelay, "The feeder starts on host A", hostA.feeder()::start);
+    hostA.enableKea();
+    agenda.after(firstFeederDelay, this::installFirstFeeder);
     if (pair.isPresent()) {
-      hostB.kea().start();
-      agenda.after(0, hostB.feeder()::start);
+      hostB.enableKea();
+      agenda.after(0, hostB.feeder()::enable);
       exchangeHeartbeats();
     }
     grantFirstLeases();
+  }
+
+  private void installFirstFeeder() {
+    if (hostA.hasPower()) {
+      hostA.feeder().enable();
+    } else {
+      agenda.after(Day.TICK, this::installFirstFeeder);
+    }
   }
 
   // Their times are spread over the half lifetime before the day, so the renewals are spread too.
   private void grantFirstLeases() {
     int count = day.customers();
     for (int number = 1; number <= count; number++) {
-      int age = day.lifetime() / 2 * (count + 1 - number) / (count + 1) / Day.BEAT * Day.BEAT;
+      int age = day.lifetime() / 2 * (count + 1 - number) / (count + 1) / Day.TICK * Day.TICK;
       agenda.moveTo(-age);
-      hostA.setClock(-age);
+
       clients.connect(number, hostA.kea());
     }
     agenda.moveTo(0);
-    hostA.setClock(0);
   }
 }

@@ -10,8 +10,9 @@ import java.util.List;
  * Holds the rows of one Kea server that no feeder could send to the cluster yet, so that the judge
  * does not blame Bindery for what it cannot know.
  *
- * <p>A row is readable once the host's feeder has been connected for a beat. An HA update that no
- * connected feeder has received is readable only while Kea runs and still has that version.
+ * <p>A row is readable once the host's feeder has been connected for a tick. An HA update that no
+ * connected feeder has received is readable only while Kea runs and still has that version. A
+ * partner's feeder has no reason to look for it, and does not count.
  */
 final class UnreadRows {
 
@@ -36,17 +37,23 @@ final class UnreadRows {
     onlyInKea.add(row);
   }
 
+  /** Takes note that a cleanup has removed the replaced rows before a feeder could open them. */
+  void onCleanup() {
+    onlyInKea.addAll(available);
+    available.clear();
+  }
+
   /** Forgets the rows, because their files have been replaced. */
   void clear() {
     available.clear();
     onlyInKea.clear();
   }
 
-  /** Takes note of the feeder's state at the end of a beat. */
+  /** Takes note of the feeder's state at the end of a tick. */
   void update(boolean isConnected) {
-    boolean hasHadABeat = wasConnected && isConnected;
+    boolean hasHadATick = wasConnected && isConnected;
     wasConnected = isConnected;
-    if (!hasHadABeat) {
+    if (!hasHadATick) {
       return;
     }
     available.forEach(promises::markReadable);

@@ -24,15 +24,15 @@ final class HistoryJudge {
   private static final int UNKNOWN = -1;
 
   private final Promises promises;
-  private final Tally tally;
+  private final ScoreCounter counter;
   // By prefix, the samples for which an answer has been right, or wrong.
   private final Map<Integer, BitSet> wasRight = new HashMap<>();
-  private final Map<Integer, BitSet> wasWrong = new HashMap<>();
+  private final Map<Integer, Map<Integer, Score>> wasWrong = new HashMap<>();
   private int askedSamples;
 
-  HistoryJudge(Promises promises, Tally tally) {
+  HistoryJudge(Promises promises, ScoreCounter counter) {
     this.promises = promises;
-    this.tally = tally;
+    this.counter = counter;
   }
 
   int askedSamples() {
@@ -83,7 +83,7 @@ final class HistoryJudge {
 
   private void judgeCertain(int prefix, int[] holders) {
     BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
-    BitSet wrong = wasWrong.computeIfAbsent(prefix, unused -> new BitSet());
+    Map<Integer, Score> wrong = wasWrong.computeIfAbsent(prefix, unused -> new HashMap<>());
     for (int sample = 0; sample < holders.length; sample++) {
       int holder = holders[sample];
       int time = timeOf(sample);
@@ -94,9 +94,14 @@ final class HistoryJudge {
           holder == NOBODY ? checkNobody(prefix, time) : checkHolder(prefix, holder, time);
       if (error.isEmpty()) {
         right.set(sample);
-      } else if (!wrong.get(sample)) {
-        wrong.set(sample);
-        tally.count(error.get(), prefix, () -> describeError(prefix, holder, time));
+        continue;
+      }
+      // An answer loses its excuse if it stays wrong after a feeder could read the lease.
+      if (error.get() != Score.WRONG_UNFED && wrong.remove(sample, Score.WRONG_UNFED)) {
+        counter.retract(Score.WRONG_UNFED, prefix);
+      }
+      if (wrong.putIfAbsent(sample, error.get()) == null) {
+        counter.count(error.get(), prefix, () -> describeError(prefix, holder, time));
       }
     }
   }
@@ -143,10 +148,10 @@ final class HistoryJudge {
     BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
     for (int sample = 0; sample < holders.length; sample++) {
       if (holders[sample] == UNKNOWN) {
-        var unused = tally.count(Score.UNKNOWN, prefix);
+        var unused = counter.count(Score.UNKNOWN, prefix);
         int time = timeOf(sample);
         if (right.get(sample)) {
-          tally.count(Score.FORGOTTEN, prefix, () -> describeForgotten(prefix, time, timeline));
+          counter.count(Score.FORGOTTEN, prefix, () -> describeForgotten(prefix, time, timeline));
         }
       }
     }

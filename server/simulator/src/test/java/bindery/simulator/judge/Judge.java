@@ -17,7 +17,7 @@ public final class Judge {
   private final SimulatedNode node;
   private final boolean isCalm;
   private final Story story;
-  private final Tally tally;
+  private final ScoreCounter counter;
   private final RouteJudge routes;
   private final HistoryJudge history;
   private Set<String> warnings = Set.of();
@@ -31,9 +31,9 @@ public final class Judge {
     this.node = node;
     this.isCalm = isCalm;
     this.story = story;
-    tally = new Tally(story);
-    routes = new RouteJudge(node, promises, tally);
-    history = new HistoryJudge(promises, tally);
+    counter = new ScoreCounter(story);
+    routes = new RouteJudge(node, promises, counter);
+    history = new HistoryJudge(promises, counter);
   }
 
   /** Takes a sample of the links from 1 to {@code links}. A node that is down is not judged. */
@@ -44,7 +44,8 @@ public final class Judge {
     List<SourceWarning> current = node.warnings();
     describeChanges(current);
     if (isCalm && !current.isEmpty()) {
-      tally.count(Score.NOISE, Tally.WHOLE_SOURCE, () -> "The day is calm, but has a warning");
+      counter.count(
+          Score.NOISE, ScoreCounter.WHOLE_SOURCE, () -> "The day is calm, but has a warning");
     }
     boolean isWarned = current.stream().anyMatch(SourceWarning::canCostRoutes);
     boolean isComplete = true;
@@ -52,7 +53,7 @@ public final class Judge {
       isComplete &= routes.judge(link, isWarned, now);
     }
     if (isWarned && isComplete) {
-      var unused = tally.count(Score.NEEDLESS_WARNING, Tally.WHOLE_SOURCE);
+      var unused = counter.count(Score.NEEDLESS_WARNING, ScoreCounter.WHOLE_SOURCE);
     }
     if (isEndOfDay || now % HISTORY_INTERVAL_SECONDS == 0) {
       try (StoreView view = node.view()) {
@@ -76,10 +77,10 @@ public final class Judge {
   }
 
   public void countCrash(String description) {
-    tally.countFault(Score.CRASH, description);
+    counter.countFault(Score.CRASH, description);
   }
 
   public Scores scores() {
-    return tally.toScores(history.askedSamples());
+    return counter.toScores(history.askedSamples());
   }
 }

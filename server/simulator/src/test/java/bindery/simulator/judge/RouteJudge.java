@@ -18,14 +18,14 @@ final class RouteJudge {
 
   private final SimulatedNode node;
   private final Promises promises;
-  private final Tally tally;
+  private final ScoreCounter counter;
 
   private record Route(int client, int port) {}
 
-  RouteJudge(SimulatedNode node, Promises promises, Tally tally) {
+  RouteJudge(SimulatedNode node, Promises promises, ScoreCounter counter) {
     this.node = node;
     this.promises = promises;
-    this.tally = tally;
+    this.counter = counter;
   }
 
   /**
@@ -37,7 +37,7 @@ final class RouteJudge {
     Optional<List<ClientData>> answer =
         node.queryByLink(Ipv6Address.parse(Lease.linkAddress(link)));
     if (answer.isEmpty()) {
-      tally.count(Score.REFUSED, link, () -> "The node refuses the query for link " + link);
+      counter.count(Score.REFUSED, link, () -> "The node refuses the query for link " + link);
       return false;
     }
     Map<Integer, Route> routes = readRoutes(answer.get(), now);
@@ -60,7 +60,7 @@ final class RouteJudge {
         int prefix = Lease.prefixOf(lease.key().prefix().address());
         routes.put(prefix, route);
         if (promises.find(prefix, route.client(), now).isEmpty()) {
-          tally.count(
+          counter.count(
               Score.SURPLUS,
               prefix,
               () ->
@@ -97,7 +97,7 @@ final class RouteJudge {
             && promise.acceptsPort(route.port()))) {
       return true;
     }
-    tally.count(
+    counter.count(
         classify(promise, route, isWarned, now),
         promise.prefix,
         () ->

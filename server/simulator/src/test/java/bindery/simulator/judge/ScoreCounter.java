@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Counts each score's samples for each prefix, and adds the first faults to the story. */
-final class Tally {
+final class ScoreCounter {
   /** The subject of a score that concerns no prefix. */
   static final int WHOLE_SOURCE = 0;
 
@@ -18,7 +18,7 @@ final class Tally {
   private final Map<Score, Map<Integer, Integer>> samples = new EnumMap<>(Score.class);
   private final Story story;
 
-  Tally(Story story) {
+  ScoreCounter(Story story) {
     this.story = story;
   }
 
@@ -33,6 +33,13 @@ final class Tally {
     if (count(score, subject) == FAULT_SAMPLES && countFaults(score) <= EXAMPLES_MAX) {
       story.addVerdict(description.get() + " (" + score.label() + ")");
     }
+  }
+
+  void retract(Score score, int subject) {
+    samples
+        .computeIfAbsent(score, unused -> new HashMap<>())
+        .computeIfPresent(subject, (unused, count) -> count == 1 ? null : count - 1);
+    samples.values().removeIf(Map::isEmpty);
   }
 
   /** Counts something that is a fault however short it is. */

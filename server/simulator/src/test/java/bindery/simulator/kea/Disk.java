@@ -16,13 +16,13 @@ import java.util.stream.Stream;
  * {@link UncheckedIOException}.
  *
  * <p>Feeders recognize a file by its inode number. Some file systems reuse those numbers, which
- * would make runs differ, so a removed file only moves to an attic.
+ * would make runs differ, so a removed file only moves to a trash directory.
  */
 public final class Disk {
   private final Path root;
-  private final Path attic;
+  private final Path trash;
   private final InstantSource clock;
-  private int atticFiles;
+  private int trashFiles;
 
   private interface Operation<T> {
     T run() throws IOException;
@@ -30,7 +30,7 @@ public final class Disk {
 
   public Disk(Path directory, InstantSource clock) {
     root = unchecked(() -> Files.createDirectories(directory.resolve("root")));
-    attic = unchecked(() -> Files.createDirectories(directory.resolve("attic")));
+    trash = unchecked(() -> Files.createDirectories(directory.resolve("trash")));
     this.clock = clock;
   }
 
@@ -71,19 +71,19 @@ public final class Disk {
 
   void remove(Path file) {
     if (Files.exists(file)) {
-      unchecked(() -> Files.move(file, newAtticPath()));
+      unchecked(() -> Files.move(file, newTrashPath()));
     }
   }
 
-  private Path newAtticPath() {
-    return attic.resolve(Integer.toString(atticFiles++));
+  private Path newTrashPath() {
+    return trash.resolve(Integer.toString(trashFiles++));
   }
 
   /** Takes a snapshot, and returns the action that reverts to it. Files keep their inodes. */
   Runnable snapshot() {
     List<Runnable> restores = new ArrayList<>();
     for (Path file : listFiles()) {
-      Path inode = unchecked(() -> Files.createLink(newAtticPath(), file));
+      Path inode = unchecked(() -> Files.createLink(newTrashPath(), file));
       String text = read(file);
       restores.add(
           () -> {

@@ -75,6 +75,11 @@ public final class EventLoop implements AutoCloseable {
     return (int) (millis / 1_000);
   }
 
+  /** Returns whether a task is calling, and not the caller of {@link #runDue}. */
+  public static boolean isInTask() {
+    return Thread.currentThread() instanceof SimulatedThread;
+  }
+
   /** Returns a clock that is wrong by a number of seconds, which may change. */
   public InstantSource clock(LongSupplier secondsAhead) {
     return () -> Instant.ofEpochMilli((START_SECONDS + secondsAhead.getAsLong()) * 1_000 + millis);

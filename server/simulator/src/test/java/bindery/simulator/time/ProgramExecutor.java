@@ -7,7 +7,6 @@ import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Delayed;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,7 +21,7 @@ final class ProgramExecutor extends AbstractExecutorService implements Scheduled
   private final EventLoop loop;
   private final Program program;
   private final Priority priority;
-  private final List<Future<?>> running = new ArrayList<>();
+  private final List<Timer<?>> running = new ArrayList<>();
   private boolean isShutdown;
 
   ProgramExecutor(EventLoop loop, Program program, Priority priority) {
