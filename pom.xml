@@ -26,6 +26,9 @@
     <module>server/routes</module>
     <module>server/api-client</module>
     <module>server/connectors</module>
+    <module>server/leasequery</module>
+    <module>server/feed</module>
+    <module>server/operations</module>
     <module>server/node</module>
     <module>server/cli</module>
     <module>server/simulator</module>
@@ -102,6 +105,9 @@
       <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-feed</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-operations</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
@@ -113,6 +119,9 @@
       <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-feed</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-operations</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-simulator</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>

@@ -19,6 +19,6 @@
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-node</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId><type>test-jar</type></dependency>
   </dependencies>
 </project>

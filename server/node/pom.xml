@@ -9,22 +9,17 @@
   </parent>
   <artifactId>bindery-node</artifactId>
   <name>Bindery node</name>
-  <description>A cluster node: leasequery listeners, feed service and administration.</description>
+  <description>A cluster node: reads the configuration, and starts and stops the replica and the services.</description>
   <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-feed</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-operations</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId></dependency>
-    <dependency><groupId>io.grpc</groupId><artifactId>grpc-services</artifactId></dependency>
-    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
-    <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
-    <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java-util</artifactId></dependency>
-    <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><scope>runtime</scope></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><type>test-jar</type></dependency>
     <!-- The tests feed a node with the real feeder. -->
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -89,15 +89,18 @@ final class ArchitectureTest {
           uses("feeder", "model base apiclient"),
           uses("kea", "model base wire metric tls http apiclient feeder"),
           uses("dhcpd", "model base apiclient feeder"),
-          // server/node
+          // server/leasequery
           uses("query", "model base store wire"),
           uses("leasequery", "model base store wire query metric tls net logging"),
+          // server/feed
           uses("grpc", "model raft metric tls"),
           uses("feed", "model base wire store raft metric grpc"),
+          // server/operations
           uses("watch", "model base store grpc"),
           uses("lookup", "model base store wire tls logging query grpc"),
           uses("admin", "model base store raft metric grpc feed"),
           uses("console", "model base store raft metric tls http leasequery lookup admin"),
+          // server/node
           uses(
               "node",
               "model base wire store raft metric tls http logging apiclient query leasequery grpc feed watch lookup console admin"),

@@ -1,0 +1,21 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>bindery</groupId>
+    <artifactId>parent</artifactId>
+    <version>${revision}</version>
+    <relativePath>../..</relativePath>
+  </parent>
+  <artifactId>bindery-leasequery</artifactId>
+  <name>Bindery leasequery server</name>
+  <description>Answers bulk, active and UDP leasequeries from the store.</description>
+  <properties><fixtures.phase>package</fixtures.phase></properties>
+  <dependencies>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-haproxy</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><type>test-jar</type></dependency>
+  </dependencies>
+</project>
