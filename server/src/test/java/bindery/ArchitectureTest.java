@@ -15,6 +15,7 @@ import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
+import bindery.store.row.ClientLine;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -113,8 +114,8 @@ final class ArchitectureTest {
   /** The sub-packages of each large package. Each may use only those before it. */
   private static final List<String> LAYERS =
       List.of(
-          "store.model store.row store.rocks store.scan store.history"
-              + " store.apply.source store.apply.clock store.apply.lease store.apply.diagnostics store.apply.job store.apply"
+          "store.model store.row store.rocks store.scan store.source store.history"
+              + " store.apply.clock store.apply.lease store.apply.diagnostics store.apply.job store.apply"
               + " store store.tool",
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
           "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
@@ -220,7 +221,11 @@ final class ArchitectureTest {
           .resideOutsideOfPackage("bindery.store..")
           .should()
           .dependOnClassesThat(
-              inOneOf("bindery.store.apply..", "bindery.store.rocks", "bindery.store.row")
+              inOneOf(
+                      "bindery.store.apply..",
+                      "bindery.store.source",
+                      "bindery.store.rocks",
+                      "bindery.store.row")
                   .and(
                       DescribedPredicate.not(
                           JavaClass.Predicates.belongToAnyOf(
@@ -229,6 +234,7 @@ final class ArchitectureTest {
                               BindingChange.class,
                               AnswerClocks.class,
                               BindingState.class,
+                              ClientLine.class,
                               StoredLease.class,
                               EncodedClientData.class,
                               UnchangedDetector.class))));

@@ -3,8 +3,8 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
-import bindery.store.apply.source.SourceLiveness;
 import bindery.store.model.ClusterTime;
+import bindery.store.source.SourceLiveness;
 import java.util.List;
 
 /**

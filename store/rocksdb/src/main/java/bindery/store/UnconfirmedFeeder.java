@@ -3,7 +3,7 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
 import bindery.log.v1.Source;
-import bindery.store.apply.source.HoldDoubts;
+import bindery.store.history.HoldDoubts;
 import bindery.store.model.ClusterTime;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,10 +4,10 @@ import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Job;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.log.v1.Sweep;
-import bindery.store.apply.source.PendingJobs;
-import bindery.store.apply.source.SweepHolds;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
+import bindery.store.source.PendingJobs;
+import bindery.store.source.SweepHolds;
 import java.util.function.Predicate;
 
 /** Adds the sweep of a complete resync to the jobs, and removes the sweeps that it replaces. */

@@ -2,6 +2,7 @@ package bindery.store.history;
 
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.store.source.SourceActivity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

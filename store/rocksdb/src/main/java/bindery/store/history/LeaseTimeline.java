@@ -6,6 +6,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.row.BindingKey;
+import bindery.store.row.ClientLine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -3,6 +3,7 @@ package bindery.store.history;
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
+import bindery.store.row.ClientLine;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -15,6 +15,8 @@ import bindery.store.model.ServerClock;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.LeaseRecord;
+import bindery.store.source.SourceActivity;
+import bindery.store.source.SourceGapLog;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -10,8 +10,6 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.LinkOutliers;
 import bindery.store.apply.lease.RelayLinks;
-import bindery.store.apply.source.LeaseCounts;
-import bindery.store.apply.source.PendingJobs;
 import bindery.store.history.SourceLinks;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowIterator;
@@ -25,6 +23,8 @@ import bindery.store.row.MarkPage;
 import bindery.store.row.MetaKey;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Tombstone;
+import bindery.store.source.LeaseCounts;
+import bindery.store.source.PendingJobs;
 import java.security.MessageDigest;
 import java.util.List;
 

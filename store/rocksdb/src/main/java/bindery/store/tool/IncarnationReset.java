@@ -3,7 +3,6 @@ package bindery.store.tool;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Source;
 import bindery.model.Bytes;
-import bindery.store.apply.source.FeederSessions;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
@@ -15,6 +14,7 @@ import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.MetaKey;
+import bindery.store.source.FeederSessions;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 

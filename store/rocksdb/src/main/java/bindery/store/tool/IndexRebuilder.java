@@ -2,7 +2,6 @@ package bindery.store.tool;
 
 import bindery.model.Duid;
 import bindery.model.RemoteId;
-import bindery.store.apply.source.CarriedIdTracker;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RocksDbHandle;
@@ -16,6 +15,7 @@ import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.CarriedIdTracker;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;

@@ -21,6 +21,7 @@ import bindery.store.apply.ApplyFixture;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
+import bindery.store.source.SourceGapLog;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

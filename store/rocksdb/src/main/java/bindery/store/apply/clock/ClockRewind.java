@@ -3,10 +3,10 @@ package bindery.store.apply.clock;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.store.history.HistoryCoverage;
-import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
+import bindery.store.source.SourceGapLog;
 import java.util.List;
 
 /**

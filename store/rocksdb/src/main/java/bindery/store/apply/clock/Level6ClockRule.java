@@ -10,13 +10,13 @@ import bindery.log.v1.ClockJump.Verdict;
 import bindery.log.v1.Command;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
-import bindery.store.apply.source.FeederSessions;
-import bindery.store.apply.source.ForcedResync;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.MetaKey;
+import bindery.store.source.FeederSessions;
+import bindery.store.source.ForcedResync;
 import java.time.Duration;
 import java.util.List;
 

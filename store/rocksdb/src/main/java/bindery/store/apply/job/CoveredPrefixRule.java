@@ -6,7 +6,6 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.LeaseRange;
 import bindery.store.apply.lease.Overlay;
-import bindery.store.apply.source.SweepHolds;
 import bindery.store.model.Guests;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
@@ -16,6 +15,7 @@ import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.source.SweepHolds;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -10,11 +10,11 @@ import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.lease.LeaseRehomer;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
-import bindery.store.apply.source.PendingJobs;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
+import bindery.store.source.PendingJobs;
 import java.util.List;
 
 /**

@@ -2,10 +2,10 @@ package bindery.store.apply.lease;
 
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.model.Bytes;
-import bindery.store.history.ClientDetails;
-import bindery.store.history.ClientLine;
 import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientDetails;
+import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 
 /**

@@ -1,9 +1,9 @@
 package bindery.store.apply.lease;
 
 import bindery.model.Duid;
-import bindery.store.history.ClientLine;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.FormerBinding;
 import bindery.store.row.LeaseRecord;

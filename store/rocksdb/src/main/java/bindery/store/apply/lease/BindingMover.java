@@ -1,8 +1,8 @@
 package bindery.store.apply.lease;
 
-import bindery.store.history.ClientLine;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 
 /**

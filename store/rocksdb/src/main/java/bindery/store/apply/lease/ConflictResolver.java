@@ -9,6 +9,7 @@ import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import org.jspecify.annotations.Nullable;
 
 /**

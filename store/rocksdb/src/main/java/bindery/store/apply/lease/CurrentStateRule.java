@@ -11,6 +11,7 @@ import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -4,6 +4,7 @@ import bindery.store.model.Guests;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
+import bindery.store.source.FeederContext;
 
 /**
  * Marks a lease that stays although one of its source's two hosts has reported its end. Routers

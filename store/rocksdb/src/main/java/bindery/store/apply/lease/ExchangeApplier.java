@@ -18,6 +18,7 @@ import bindery.store.row.FormerBinding;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import bindery.v1.RejectReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -7,6 +7,7 @@ import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import java.util.SortedSet;
 
 /**

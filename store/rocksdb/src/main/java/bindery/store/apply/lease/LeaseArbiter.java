@@ -1,13 +1,14 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.Lease.Operation;
-import bindery.store.history.ClientLine;
 import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import java.util.List;
 import java.util.Objects;
 

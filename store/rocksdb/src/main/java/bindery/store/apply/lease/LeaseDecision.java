@@ -1,7 +1,7 @@
 package bindery.store.apply.lease;
 
-import bindery.store.history.ClientLine;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;

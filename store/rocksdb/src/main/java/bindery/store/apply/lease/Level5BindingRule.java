@@ -2,11 +2,11 @@ package bindery.store.apply.lease;
 
 import bindery.model.Bytes;
 import bindery.model.Duid;
-import bindery.store.history.AccessLine;
-import bindery.store.history.ClientDetails;
 import bindery.store.model.LevelRules;
+import bindery.store.row.AccessLine;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientDetails;
 import bindery.store.row.DecodedExchange;
 
 /**

@@ -7,6 +7,7 @@ import bindery.store.model.Guests;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
+import bindery.store.source.FeederContext;
 import org.jspecify.annotations.Nullable;
 
 /**

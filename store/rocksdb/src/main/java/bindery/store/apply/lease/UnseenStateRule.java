@@ -9,6 +9,7 @@ import bindery.store.model.Guests;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
+import bindery.store.source.FeederContext;
 import java.util.Objects;
 
 /**

@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.source;
 
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Feeder;

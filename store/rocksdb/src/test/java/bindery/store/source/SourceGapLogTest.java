@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

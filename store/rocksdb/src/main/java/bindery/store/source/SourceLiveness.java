@@ -1,4 +1,4 @@
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;

@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.source;
 
 import bindery.log.v1.Alive;
 import bindery.log.v1.Feeder;
@@ -30,7 +30,7 @@ import java.util.List;
  * more cautious. Times are seconds since 1970. Serves one log entry or one lookup.
  */
 public sealed class SourceGapLog permits Level5GapLog {
-  static final int GAPS_MAX = 1_000;
+  public static final int GAPS_MAX = 1_000;
 
   private final RowReader reader;
   final ClusterTime time;
@@ -155,7 +155,7 @@ public sealed class SourceGapLog permits Level5GapLog {
     batch.put(MetaKey.SOURCE_GAPS, gaps.build());
   }
 
-  static List<SourceGap> read(RowReader reader) {
+  public static List<SourceGap> read(RowReader reader) {
     byte[] row = reader.get(MetaKey.SOURCE_GAPS);
     return row == null
         ? new ArrayList<>()

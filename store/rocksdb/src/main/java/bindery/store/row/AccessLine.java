@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.row;
 
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;

@@ -1,16 +1,17 @@
-package bindery.store.apply.source;
+package bindery.store.history;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
-import bindery.store.history.HistoryWriter;
-import bindery.store.history.SourceActivity;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.source.FeederSessions;
+import bindery.store.source.SourceActivity;
+import bindery.store.source.SweepHolds;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import bindery.log.v1.Job;
 import bindery.log.v1.Jobs;

@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.source;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
@@ -23,7 +23,7 @@ public record SourceActivity(long followedFrom, long lastContact, long removedAt
    *
    * @param source null if it was removed
    */
-  static SourceActivity of(@Nullable Source source, List<SourceGap> gaps) {
+  public static SourceActivity of(@Nullable Source source, List<SourceGap> gaps) {
     LongStream.Builder followed = LongStream.builder();
     SourceGap removal = SourceGap.getDefaultInstance();
     for (SourceGap gap : gaps) {
@@ -66,7 +66,7 @@ public record SourceActivity(long followedFrom, long lastContact, long removedAt
   }
 
   /** Returns the last second in which a grant that the source has reported can be valid. */
-  long holdsUntil(long lifetime) {
+  public long holdsUntil(long lifetime) {
     return Math.min(removedAt, lastContact + lifetime);
   }
 }

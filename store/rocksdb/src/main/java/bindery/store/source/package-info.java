@@ -3,6 +3,6 @@
  * resync marks and pending jobs.
  */
 @NullMarked
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import org.jspecify.annotations.NullMarked;

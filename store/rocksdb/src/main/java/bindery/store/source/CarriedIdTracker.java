@@ -1,4 +1,4 @@
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;

@@ -1,4 +1,4 @@
-package bindery.store.history;
+package bindery.store.source;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Item;

@@ -1,4 +1,4 @@
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Job;
@@ -63,7 +63,7 @@ public final class SweepHolds {
     return isHold(job) || job.getSweep().getIsApproved();
   }
 
-  boolean isAnyHeldOrApproved() {
+  public boolean isAnyHeldOrApproved() {
     return jobs.find(SweepHolds::isHeldOrApproved).isPresent();
   }
 
@@ -73,7 +73,7 @@ public final class SweepHolds {
   }
 
   /** Returns the oldest such sweep that would remove this holder from a lease. */
-  Optional<Job> findHeldOrApproved(HoldingSource holder, LeaseKey lease) {
+  public Optional<Job> findHeldOrApproved(HoldingSource holder, LeaseKey lease) {
     return jobs.find(
         job ->
             isHeldOrApproved(job)

@@ -1,4 +1,4 @@
-package bindery.store.apply.lease;
+package bindery.store.source;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Guest;
@@ -37,26 +37,26 @@ public final class FeederContext {
     return new FeederContext(source, copy, time);
   }
 
-  SourceOrBuilder source() {
+  public SourceOrBuilder source() {
     return source;
   }
 
-  Feeder.Builder feeder() {
+  public Feeder.Builder feeder() {
     return feeder;
   }
 
-  Guest.Builder changeGuest() {
+  public Guest.Builder changeGuest() {
     guestChanges++;
     return feeder.getGuestBuilder();
   }
 
   /** Returns true while the feeder may send old rows of a journal. */
-  boolean isReplaying() {
+  public boolean isReplaying() {
     return feeder.hasGuest() ? feeder.getGuestOrBuilder().getIsReplaying() : feeder.getSyncOpen();
   }
 
   /** Returns true unless a later row of a journal may still undo the exchange. */
-  boolean isLastRow(DecodedExchange exchange) {
+  public boolean isLastRow(DecodedExchange exchange) {
     return exchange.isCurrent() || !isReplaying();
   }
 
@@ -64,16 +64,16 @@ public final class FeederContext {
    * Returns true if an exchange with this CLT has just happened by its server's clock. Only such an
    * exchange shows that the server's clock, and not its data, is behind a stored time.
    */
-  boolean isFresh(long cltt) {
+  public boolean isFresh(long cltt) {
     return Math.abs(cltt - serverTime()) <= FRESH_SECONDS;
   }
 
-  ClusterTime time() {
+  public ClusterTime time() {
     return time;
   }
 
   /** Returns the time by the clock of the feeder's server, in seconds since 2000. */
-  long serverTime() {
+  public long serverTime() {
     return time.second() + ServerClock.secondsAhead(feeder);
   }
 

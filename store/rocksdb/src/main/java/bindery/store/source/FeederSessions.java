@@ -1,4 +1,4 @@
-package bindery.store.apply.source;
+package bindery.store.source;
 
 import bindery.base.Plural;
 import bindery.log.v1.Feeder;
@@ -10,8 +10,6 @@ import bindery.log.v1.Refusal;
 import bindery.log.v1.ReportFindings;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
-import bindery.store.history.CoverageTracker;
-import bindery.store.history.SourceGapLog;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.Guests;

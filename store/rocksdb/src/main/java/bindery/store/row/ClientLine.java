@@ -1,13 +1,9 @@
-package bindery.store.history;
+package bindery.store.row;
 
 import bindery.base.Sha256;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.RemoteId;
-import bindery.store.row.BindingRecord;
-import bindery.store.row.DecodedExchange;
-import bindery.store.row.FormerBinding;
-import bindery.store.row.RowEncoder;
 import java.nio.ByteBuffer;
 import java.util.List;
 

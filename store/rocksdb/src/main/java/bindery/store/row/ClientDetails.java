@@ -1,11 +1,9 @@
-package bindery.store.history;
+package bindery.store.row;
 
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.OptionCode;
 import bindery.store.model.LevelRules;
-import bindery.store.row.BindingRecord;
-import bindery.store.row.DecodedExchange;
 import bindery.wire.DhcpOption;
 import bindery.wire.HardwareAddresses;
 import bindery.wire.RelayData;
