@@ -10,8 +10,8 @@ import bindery.model.RemoteId;
 import bindery.store.model.LinkHint;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import java.util.List;
 import java.util.Set;
 import net.jqwik.api.Arbitraries;
@@ -83,9 +83,9 @@ public final class BindingArbitraries {
         .as((name, source, subnet, a) -> new LinkHint(name, source, source == 0 ? 0 : subnet, a));
   }
 
-  private static Arbitrary<List<HoldingSource>> holders() {
+  private static Arbitrary<List<LeaseSource>> sources() {
     return Combinators.combine(Arbitraries.integers(), Arbitraries.longs())
-        .as(HoldingSource::new)
+        .as(LeaseSource::new)
         .list()
         .ofMaxSize(3);
   }
@@ -99,11 +99,11 @@ public final class BindingArbitraries {
             Arbitraries.integers().array(int[].class).ofSize(2),
             times,
             hints(),
-            holders(),
+            sources(),
             Combinators.combine(bytes(0, 255), Arbitraries.strings().ofMaxLength(20))
                 .as((options, name) -> new Object[] {options, name}))
         .as(
-            (key, preferred, valid, ints, longs, hint, holders, rest) ->
+            (key, preferred, valid, ints, longs, hint, sources, rest) ->
                 new LeaseRecord(
                     key,
                     ints[0],
@@ -114,7 +114,7 @@ public final class BindingArbitraries {
                     hint,
                     ints[1],
                     longs[2],
-                    holders,
+                    sources,
                     (Bytes) rest[0],
                     longs[3],
                     ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x"),

@@ -12,10 +12,10 @@ import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.Schema;
 import java.util.List;
 
@@ -60,7 +60,7 @@ public final class StoreSamples {
         LinkHint.NONE,
         1,
         1,
-        List.of(new HoldingSource(1, 0)),
+        List.of(new LeaseSource(1, 0)),
         Bytes.EMPTY,
         0,
         "",

@@ -20,8 +20,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.MetaKey;
 import bindery.store.row.SourceClocks;
 import com.google.protobuf.ByteString;
@@ -144,7 +144,7 @@ public final class HistoryWriter {
     } else if (isUncertain) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(earliest));
     }
-    if (rules.recordsAllSources() && lease.holders().size() > 1) {
+    if (rules.recordsAllSources() && lease.sources().size() > 1) {
       period.addAllOtherSources(otherSources(lease)).setLifetime(lifetime(lease));
     }
   }
@@ -189,7 +189,7 @@ public final class HistoryWriter {
   }
 
   static List<Integer> otherSources(LeaseRecord lease) {
-    return lease.holders().stream().skip(1).map(HoldingSource::source).toList();
+    return lease.sources().stream().skip(1).map(LeaseSource::id).toList();
   }
 
   static long lifetime(LeaseRecord lease) {
@@ -204,8 +204,8 @@ public final class HistoryWriter {
    * sources, because their gaps matter for lookups of that time.
    */
   public LeaseRecord keepSources(
-      BindingRecord binding, LeaseRecord lease, List<HoldingSource> remaining) {
-    LeaseRecord kept = lease.withHolders(remaining);
+      BindingRecord binding, LeaseRecord lease, List<LeaseSource> remaining) {
+    LeaseRecord kept = lease.withSources(remaining);
     if (!rules.recordsAllSources()) {
       return kept;
     }

@@ -7,8 +7,8 @@ import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.source.FeederSessions;
 import bindery.store.source.SourceActivity;
 import bindery.store.source.SweepHolds;
@@ -75,17 +75,15 @@ public final class HoldDoubts implements HistoryWriter.Holds {
   private boolean isKeptOnlyByHold(LeaseRecord lease) {
     return rules.doubtsLeasesOnHold()
         && holds.isAnyHeldOrApproved()
-        && lease.holders().stream().anyMatch(holder -> wasOmittedWhileLive(holder, lease))
-        && lease.holders().stream()
-            .allMatch(
-                holder ->
-                    wasOmittedWhileLive(holder, lease) || !isFollowed(holder.source(), lease));
+        && lease.sources().stream().anyMatch(each -> wasOmittedWhileLive(each, lease))
+        && lease.sources().stream()
+            .allMatch(each -> wasOmittedWhileLive(each, lease) || !isFollowed(each.id(), lease));
   }
 
   // A resync never lists expired leases, so omitting one does not show that it ended early.
-  private boolean wasOmittedWhileLive(HoldingSource holder, LeaseRecord lease) {
+  private boolean wasOmittedWhileLive(LeaseSource source, LeaseRecord lease) {
     return holds
-        .findHeldOrApproved(holder, lease.key())
+        .findHeldOrApproved(source, lease.key())
         .map(job -> omittedAt(job.getSweep(), DhcpTime.toUnixSeconds(now)))
         .filter(time -> lease.isLive(DhcpTime.ofUnixSeconds(time)))
         .isPresent();

@@ -6,8 +6,8 @@ import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -35,13 +35,13 @@ public final class SourceLinks {
   /** Adds the rows that a binding needs to a batch that will be written. */
   public void track(BindingRecord binding, RowBatch batch) {
     for (LeaseRecord lease : binding.leases().values()) {
-      for (HoldingSource holder : lease.holders()) {
+      for (LeaseSource source : lease.sources()) {
         if (written.size() == REMEMBERED_MAX) {
           written.clear();
         }
-        if (written.add((long) binding.link() << 32 | Integer.toUnsignedLong(holder.source()))) {
+        if (written.add((long) binding.link() << 32 | Integer.toUnsignedLong(source.id()))) {
           batch.put(
-              ColumnFamily.META, key(binding.link(), holder.source()), MetaRowCodec.encodeMarker());
+              ColumnFamily.META, key(binding.link(), source.id()), MetaRowCodec.encodeMarker());
         }
       }
     }

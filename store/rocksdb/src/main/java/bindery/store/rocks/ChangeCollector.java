@@ -31,7 +31,7 @@ public final class ChangeCollector {
    * Returns and clears the collected changes.
    *
    * @param now the entry's cluster time, in seconds since 2000; a binding whose last change is
-   *     older and that lost no lease is omitted, because only its holders or scheduled expiry
+   *     older and that lost no lease is omitted, because only its sources or scheduled expiry
    *     changed
    */
   public List<BindingChange> drain(long now) {

@@ -152,16 +152,16 @@ public final class AnswerClocks {
   }
 
   /** Returns what to add to the times of a lease with these sources and these times. */
-  long shiftOf(List<HoldingSource> holders, long storedGrant, long validEnd) {
+  long shiftOf(List<LeaseSource> sources, long storedGrant, long validEnd) {
     // Below level 7, a grant in the future got its expiry in cluster time, which can be before the
     // grant.
     long granted = storedGrant < validEnd ? storedGrant : 0;
-    if (holders.size() <= 1) {
-      return holders.isEmpty() ? 0 : readingOf(holders.get(0).source()).shift(granted, now);
+    if (sources.size() <= 1) {
+      return sources.isEmpty() ? 0 : readingOf(sources.get(0).id()).shift(granted, now);
     }
-    List<Reading> all = new ArrayList<>(holders.size());
-    for (HoldingSource holder : holders) {
-      all.add(readingOf(holder.source()));
+    List<Reading> all = new ArrayList<>(sources.size());
+    for (LeaseSource source : sources) {
+      all.add(readingOf(source.id()));
     }
     return Reading.slowestRunning(all).shift(granted, now);
   }
@@ -218,7 +218,7 @@ public final class AnswerClocks {
 
   /** Converts a binding in place and returns it. It must not be stored afterwards. */
   public BindingRecord toClusterTime(BindingRecord stored) {
-    stored.shiftTimes(lease -> shiftOf(lease.holders(), lease.granted(), lease.validEnd()));
+    stored.shiftTimes(lease -> shiftOf(lease.sources(), lease.granted(), lease.validEnd()));
     return stored;
   }
 }

@@ -120,9 +120,9 @@ public final class BindingCodec {
       writeHint(lease.hint(), out);
     }
     out.varint(Integer.toUnsignedLong(lease.feeder())).varint(lease.sequence());
-    out.varint(lease.holders().size());
-    for (HoldingSource holder : lease.holders()) {
-      out.varint(Integer.toUnsignedLong(holder.source())).varint(holder.generation());
+    out.varint(lease.sources().size());
+    for (LeaseSource source : lease.sources()) {
+      out.varint(Integer.toUnsignedLong(source.id())).varint(source.generation());
     }
     out.varint(lease.poolId()).lengthPrefixed(lease.hostname().getBytes(StandardCharsets.UTF_8));
   }
@@ -230,7 +230,7 @@ public final class BindingCodec {
       }
       int feeder = (int) in.varint();
       long sequence = in.varint();
-      List<HoldingSource> holders = readHolders(in);
+      List<LeaseSource> sources = readSources(in);
       binding.put(
           LeaseRecord.of(
                   lease,
@@ -239,7 +239,7 @@ public final class BindingCodec {
                   hint,
                   feeder,
                   sequence,
-                  holders,
+                  sources,
                   inner,
                   in.varint(),
                   in.text(TEXT_MAX))
@@ -270,7 +270,7 @@ public final class BindingCodec {
       }
       in.skipVarints(2); // feeder, sequence
       int next = row.nextLeaseOffset(lease);
-      long shift = clocks.shiftOf(readHolders(in), granted, row.validEnd(lease, i));
+      long shift = clocks.shiftOf(readSources(in), granted, row.validEnd(lease, i));
       lease = next;
       if (i > 0 && shift != common) {
         return OptionalLong.empty();
@@ -304,15 +304,15 @@ public final class BindingCodec {
     return new LinkHint(name, source, subnet, linkAddress);
   }
 
-  private static List<HoldingSource> readHolders(RowDecoder in) {
+  private static List<LeaseSource> readSources(RowDecoder in) {
     int count = in.count(TEXT_MAX);
     if (count == 1) {
-      return List.of(new HoldingSource((int) in.varint(), in.varint()));
+      return List.of(new LeaseSource((int) in.varint(), in.varint()));
     }
-    List<HoldingSource> holders = new ArrayList<>(Math.min(count, 16));
+    List<LeaseSource> sources = new ArrayList<>(Math.min(count, 16));
     for (; count > 0; count--) {
-      holders.add(new HoldingSource((int) in.varint(), in.varint()));
+      sources.add(new LeaseSource((int) in.varint(), in.varint()));
     }
-    return holders;
+    return sources;
   }
 }

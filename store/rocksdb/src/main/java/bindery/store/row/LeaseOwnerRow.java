@@ -118,8 +118,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
     int feeder = (int) in.varint();
     long sequence = in.varint();
     long end = in.zigzag();
-    HoldingSource omittedBy =
-        kind == ABSENT ? new HoldingSource((int) in.varint(), in.varint()) : null;
+    LeaseSource omittedBy = kind == ABSENT ? new LeaseSource((int) in.varint(), in.varint()) : null;
     long supersededUntil = kind == SUPERSEDED ? in.varint() : 0;
     if (kind == SUPERSEDED && supersededUntil <= 0) {
       throw in.corrupt("the time " + supersededUntil, "one after 2000");
@@ -179,7 +178,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
       format = FORMAT_WITH_FORMER;
     }
     RowEncoder out = new RowEncoder(160).u8(format);
-    HoldingSource omittedBy = tombstone.omittedBy();
+    LeaseSource omittedBy = tombstone.omittedBy();
     out.u8(omittedBy != null ? ABSENT : tombstone.isSuperseded() ? SUPERSEDED : ENDED);
     Duid client = tombstone.client();
     if (client == null) {
@@ -192,7 +191,7 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
         .varint(tombstone.sequence())
         .zigzag(tombstone.end());
     if (omittedBy != null) {
-      out.varint(Integer.toUnsignedLong(omittedBy.source())).varint(omittedBy.generation());
+      out.varint(Integer.toUnsignedLong(omittedBy.id())).varint(omittedBy.generation());
     } else if (tombstone.isSuperseded()) {
       out.varint(tombstone.supersededUntil());
     }

@@ -22,7 +22,7 @@ import java.util.List;
  * @param hint the last reported link information
  * @param feeder id of the feeder that made the last change
  * @param sequence sequence number of that change
- * @param holders the sources that hold it, by ascending id
+ * @param sources the sources that hold it, by ascending id
  * @param options the encoded options inside the IA Address or IA Prefix option, at most {@value
  *     #OPTIONS_MAX} octets
  * @param poolId the server's pool, unsigned; 0 if not reported
@@ -44,7 +44,7 @@ public record LeaseRecord(
     LinkHint hint,
     int feeder,
     long sequence,
-    List<HoldingSource> holders,
+    List<LeaseSource> sources,
     Bytes options,
     long poolId,
     String hostname,
@@ -55,8 +55,8 @@ public record LeaseRecord(
 
   static final int HOSTNAME_MAX = UpdateLimits.HOSTNAME_BYTES_MAX;
 
-  /** An upper bound for the size of one holder in a binding's row. */
-  public static final long HOLDER_BYTES = 15;
+  /** An upper bound for the size of one source in a binding's row. */
+  public static final long SOURCE_BYTES = 15;
 
   // Upper bounds for a lease's option, numbers and lengths in the row; and for one character.
   private static final int FIXED_BYTES = 140;
@@ -64,7 +64,7 @@ public record LeaseRecord(
 
   public LeaseRecord {
     preferredEnd = Math.min(preferredEnd, validEnd);
-    holders = List.copyOf(holders);
+    sources = List.copyOf(sources);
     if (options.size() > OPTIONS_MAX) {
       throw new IllegalArgumentException(
           "lease options too long: %s octets (expected at most %s)"
@@ -83,7 +83,7 @@ public record LeaseRecord(
       LinkHint hint,
       int feeder,
       long sequence,
-      List<HoldingSource> holders,
+      List<LeaseSource> sources,
       Bytes options,
       long poolId,
       String hostname) {
@@ -97,7 +97,7 @@ public record LeaseRecord(
         hint,
         feeder,
         sequence,
-        holders,
+        sources,
         options,
         poolId,
         hostname,
@@ -111,7 +111,7 @@ public record LeaseRecord(
       LeaseTimes times,
       LinkHint hint,
       ItemOrigin origin,
-      List<HoldingSource> holders) {
+      List<LeaseSource> sources) {
     return of(
         lease.key(),
         lease.iaid(),
@@ -119,7 +119,7 @@ public record LeaseRecord(
         hint,
         origin.feeder(),
         origin.sequence(),
-        holders,
+        sources,
         lease.options(),
         lease.poolId(),
         lease.hostname());
@@ -139,9 +139,9 @@ public record LeaseRecord(
     out.u8(linkAddress == null ? 0 : 1);
     out.address(linkAddress == null ? Ipv6Address.UNSPECIFIED : linkAddress);
     out.u32(feeder).u64(sequence);
-    out.varint(holders.size());
-    for (HoldingSource holder : holders) {
-      out.u32(holder.source()).u64(holder.generation());
+    out.varint(sources.size());
+    for (LeaseSource source : sources) {
+      out.u32(source.id()).u64(source.generation());
     }
     out.lengthPrefixed(options)
         .u64(poolId)
@@ -157,20 +157,20 @@ public record LeaseRecord(
     }
   }
 
-  public LeaseRecord withHolders(List<HoldingSource> changed) {
+  public LeaseRecord withSources(List<LeaseSource> changed) {
     return with(changed, since, isLineAssumed, isEndDisputed);
   }
 
   public LeaseRecord withSince(long start) {
-    return start == since ? this : with(holders, start, isLineAssumed, isEndDisputed);
+    return start == since ? this : with(sources, start, isLineAssumed, isEndDisputed);
   }
 
   public LeaseRecord withLineAssumed(boolean isAssumed) {
-    return isAssumed == isLineAssumed ? this : with(holders, since, isAssumed, isEndDisputed);
+    return isAssumed == isLineAssumed ? this : with(sources, since, isAssumed, isEndDisputed);
   }
 
   public LeaseRecord withEndDisputed(boolean isDisputed) {
-    return isDisputed == isEndDisputed ? this : with(holders, since, isLineAssumed, isDisputed);
+    return isDisputed == isEndDisputed ? this : with(sources, since, isLineAssumed, isDisputed);
   }
 
   /** Moves the server's times. The start of the period is in cluster time already. */
@@ -188,7 +188,7 @@ public record LeaseRecord(
         hint,
         feeder,
         sequence,
-        holders,
+        sources,
         options,
         poolId,
         hostname,
@@ -198,7 +198,7 @@ public record LeaseRecord(
   }
 
   /**
-   * Compares all fields except {@code holders}, {@code sequence} and {@code since}. A resync does
+   * Compares all fields except {@code sources}, {@code sequence} and {@code since}. A resync does
    * so for every lease, and the generated {@code equals} is slow without the C2 compiler.
    */
   public boolean hasSameContent(LeaseRecord other) {
@@ -218,7 +218,7 @@ public record LeaseRecord(
   }
 
   private LeaseRecord with(
-      List<HoldingSource> newHolders, long newSince, boolean isAssumed, boolean isDisputed) {
+      List<LeaseSource> newSources, long newSince, boolean isAssumed, boolean isDisputed) {
     return new LeaseRecord(
         key,
         iaid,
@@ -229,7 +229,7 @@ public record LeaseRecord(
         hint,
         feeder,
         sequence,
-        newHolders,
+        newSources,
         options,
         poolId,
         hostname,
@@ -239,28 +239,28 @@ public record LeaseRecord(
   }
 
   public long maxEncodedSize() {
-    return maxEncodedSize(options, hostname, hint.name(), holders.size());
+    return maxEncodedSize(options, hostname, hint.name(), sources.size());
   }
 
-  public static long maxEncodedSize(Bytes options, String hostname, String linkName, int holders) {
+  public static long maxEncodedSize(Bytes options, String hostname, String linkName, int sources) {
     return FIXED_BYTES
         + options.size()
         + CHARACTER_BYTES * (long) (hostname.length() + linkName.length())
-        + HOLDER_BYTES * holders;
+        + SOURCE_BYTES * sources;
   }
 
   public boolean isHeldBy(int source) {
-    return HoldingSource.contains(holders, source);
+    return LeaseSource.contains(sources, source);
   }
 
   /** Returns the lowest id of the sources that hold it; 0 if none does. */
   public int firstSource() {
-    return holders.isEmpty() ? 0 : holders.get(0).source();
+    return sources.isEmpty() ? 0 : sources.get(0).id();
   }
 
   /** Returns the id of the source that holds it; 0 if several do. */
   public int onlySource() {
-    return holders.size() == 1 ? firstSource() : 0;
+    return sources.size() == 1 ? firstSource() : 0;
   }
 
   /**

@@ -111,8 +111,8 @@ public final class SourceClocks {
 
   private Offset offsetOf(LeaseRecord lease) {
     Offset slowest = offsets.getOrDefault(lease.firstSource(), Offset.ZERO);
-    for (HoldingSource holder : lease.holders()) {
-      slowest = slowest.slower(offsets.getOrDefault(holder.source(), Offset.ZERO));
+    for (LeaseSource source : lease.sources()) {
+      slowest = slowest.slower(offsets.getOrDefault(source.id(), Offset.ZERO));
     }
     return slowest;
   }

@@ -28,7 +28,7 @@ public record Tombstone(
     int feeder,
     long sequence,
     long end,
-    @Nullable HoldingSource omittedBy,
+    @Nullable LeaseSource omittedBy,
     @Nullable FormerBinding former,
     long supersededUntil) {
   public Tombstone(
@@ -37,7 +37,7 @@ public record Tombstone(
       int feeder,
       long sequence,
       long end,
-      @Nullable HoldingSource omittedBy,
+      @Nullable LeaseSource omittedBy,
       @Nullable FormerBinding former) {
     this(client, cltt, feeder, sequence, end, omittedBy, former, 0);
   }
@@ -52,7 +52,7 @@ public record Tombstone(
    */
   public boolean isInferredByOtherSync(ItemOrigin origin) {
     return omittedBy != null
-        && (omittedBy.source() != origin.source() || omittedBy.generation() < origin.generation());
+        && (omittedBy.id() != origin.source() || omittedBy.generation() < origin.generation());
   }
 
   public boolean isSuperseded() {

@@ -7,8 +7,8 @@ import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.StoredLease;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,7 +43,7 @@ public record BindingDetails(
               StoredLease.of(lease),
               lease.iaid(),
               lease.hint().subnet(),
-              lease.holders().stream().map(HoldingSource::source).toList()));
+              lease.sources().stream().map(LeaseSource::id).toList()));
     }
     return new BindingDetails(
         key,

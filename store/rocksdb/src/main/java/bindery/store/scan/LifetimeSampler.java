@@ -5,9 +5,9 @@ import bindery.store.rocks.RangeScan;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.KeyRange;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,9 +45,9 @@ public final class LifetimeSampler {
     for (int link : links) {
       for (LeaseRecord lease : readLeases(pinned, link, BINDINGS_MAX / links.size())) {
         if (lease.isLive(liveAt) && lease.validEnd() != Long.MAX_VALUE) {
-          for (HoldingSource holder : lease.holders()) {
+          for (LeaseSource each : lease.sources()) {
             lifetimes
-                .computeIfAbsent(holder.source(), source -> new ArrayList<>())
+                .computeIfAbsent(each.id(), source -> new ArrayList<>())
                 .add(lease.validEnd() - lease.granted());
           }
         }

@@ -4,7 +4,7 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.HoldingSource;
+import bindery.store.row.LeaseSource;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -50,17 +50,17 @@ public final class LeaseCounts {
     return changes.computeIfAbsent(source, unused -> new Change());
   }
 
-  /** Counts a change of one lease's holders. A new or removed lease has none on one side. */
-  public void onHolders(List<HoldingSource> before, List<HoldingSource> after) {
-    for (HoldingSource holder : before) {
-      if (!HoldingSource.contains(after, holder.source())) {
-        change(holder.source()).leases--;
-        change(holder.source()).marked--;
+  /** Counts a change of one lease's sources. A new or removed lease has none on one side. */
+  public void onSourcesChanged(List<LeaseSource> before, List<LeaseSource> after) {
+    for (LeaseSource source : before) {
+      if (!LeaseSource.contains(after, source.id())) {
+        change(source.id()).leases--;
+        change(source.id()).marked--;
       }
     }
-    for (HoldingSource holder : after) {
-      if (!HoldingSource.contains(before, holder.source())) {
-        change(holder.source()).leases++;
+    for (LeaseSource source : after) {
+      if (!LeaseSource.contains(before, source.id())) {
+        change(source.id()).leases++;
       }
     }
   }

@@ -5,8 +5,8 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Sweep;
 import bindery.model.LeaseKey;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import java.util.Optional;
 
 /**
@@ -55,8 +55,8 @@ public final class SweepHolds {
             .map(job -> job.getSweep().getGeneration())
             .orElse(feeder.getTakeoverGeneration());
     return generation != 0
-        && lease.holders().stream()
-            .anyMatch(holder -> holder.source() == source && holder.generation() < generation);
+        && lease.sources().stream()
+            .anyMatch(each -> each.id() == source && each.generation() < generation);
   }
 
   private static boolean isHeldOrApproved(Job job) {
@@ -72,13 +72,13 @@ public final class SweepHolds {
     return jobs.find(job -> isHeldOrApproved(job) && job.getSweep().getSourceId() == source);
   }
 
-  /** Returns the oldest such sweep that would remove this holder from a lease. */
-  public Optional<Job> findHeldOrApproved(HoldingSource holder, LeaseKey lease) {
+  /** Returns the oldest such sweep that would remove this source from a lease. */
+  public Optional<Job> findHeldOrApproved(LeaseSource source, LeaseKey lease) {
     return jobs.find(
         job ->
             isHeldOrApproved(job)
-                && job.getSweep().getSourceId() == holder.source()
-                && isOmitted(holder, lease, job));
+                && job.getSweep().getSourceId() == source.id()
+                && isOmitted(source, lease, job));
   }
 
   public boolean isAnyMonitored() {
@@ -87,29 +87,28 @@ public final class SweepHolds {
 
   /** Returns false if the marks show that the source does not have the lease on hold. */
   public boolean mayBeOnHold(int source, LeaseKey lease) {
-    return isOnHold(new HoldingSource(source, 0), lease);
+    return isOnHold(new LeaseSource(source, 0), lease);
   }
 
   /** Returns true if this source has the lease on hold. */
   public boolean isOnHold(int source, LeaseRecord lease) {
-    return lease.holders().stream()
-        .anyMatch(holder -> holder.source() == source && isOnHold(holder, lease.key()));
+    return lease.sources().stream()
+        .anyMatch(each -> each.id() == source && isOnHold(each, lease.key()));
   }
 
-  private boolean isOnHold(HoldingSource holder, LeaseKey lease) {
-    return find(holder.source()).filter(job -> isOmitted(holder, lease, job)).isPresent();
+  private boolean isOnHold(LeaseSource source, LeaseKey lease) {
+    return find(source.id()).filter(job -> isOmitted(source, lease, job)).isPresent();
   }
 
-  private boolean isOmitted(HoldingSource holder, LeaseKey lease, Job sweep) {
+  private boolean isOmitted(LeaseSource source, LeaseKey lease, Job sweep) {
     long generation = sweep.getSweep().getGeneration();
-    return holder.generation() < generation
-        && marks.generation(holder.source(), lease) < generation;
+    return source.generation() < generation && marks.generation(source.id(), lease) < generation;
   }
 
   /** Returns true if every source of the lease has it on a monitored hold. */
   public boolean isKeptOnlyByHold(LeaseRecord lease) {
-    return lease.holders().stream()
-        .allMatch(holder -> isMonitored(holder.source()) && isOnHold(holder, lease.key()));
+    return lease.sources().stream()
+        .allMatch(each -> isMonitored(each.id()) && isOnHold(each, lease.key()));
   }
 
   private boolean isMonitored(int source) {

@@ -20,9 +20,9 @@ import bindery.store.model.LinkHint;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.EncodedClientData;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
 import bindery.store.tool.StoreVerifier;
@@ -224,10 +224,10 @@ public class ApplyModelTest {
                   lease.preferredEnd(),
                   lease.validEnd(),
                   hint(lease.hint(), names),
-                  lease.holders().stream()
+                  lease.sources().stream()
                       .collect(
                           Collectors.toMap(
-                              holder -> names.source(holder.source()), HoldingSource::generation))))
+                              source -> names.source(source.id()), LeaseSource::generation))))
           .as("%s of %s", lease.key(), key)
           .isEqualTo(expected);
     }
@@ -260,7 +260,7 @@ public class ApplyModelTest {
                         tombstone.end(),
                         tombstone.omittedBy() == null
                             ? ""
-                            : names.source(tombstone.omittedBy().source()),
+                            : names.source(tombstone.omittedBy().id()),
                         tombstone.omittedBy() == null ? 0 : tombstone.omittedBy().generation()))
             .orElse(null);
     assertThat(actual).as("the tombstone of %s", key).isEqualTo(model.ended().get(key));
@@ -313,12 +313,12 @@ public class ApplyModelTest {
     }
     for (String probe : PROBES) {
       Ipv6Address address = Ipv6Address.parse(probe);
-      BindingKey holder = holder(model, address, machine.now());
+      BindingKey source = source(model, address, machine.now());
       assertFound(
           view,
           model,
           new BindingSelector.ByAddress(address, List.of()),
-          key -> key.equals(holder));
+          key -> key.equals(source));
     }
   }
 
@@ -327,7 +327,7 @@ public class ApplyModelTest {
   }
 
   // Returns the binding with the longest live lease that contains the address.
-  private static @Nullable BindingKey holder(ApplyModel model, Ipv6Address address, long now) {
+  private static @Nullable BindingKey source(ApplyModel model, Ipv6Address address, long now) {
     return model.leases().entrySet().stream()
         .filter(lease -> lease.getValue().validEnd() > now)
         .filter(lease -> lease.getKey().prefix().contains(address))

@@ -28,8 +28,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.MarkPage;
 import bindery.store.row.RowEncoder;
 import com.google.protobuf.ByteString;
@@ -340,7 +340,7 @@ final class SyncMarksTest {
         assertThat(feeds.get(3 + feeder).send(item)).isEqualTo(feeds.get(feeder).send(item));
         if (random.nextInt(4) == 0) {
           List.of(before, after).forEach(ApplyFixture::stepAll);
-          assertThat(holders(after)).as("step %d", step).isEqualTo(holders(before));
+          assertThat(sources(after)).as("step %d", step).isEqualTo(sources(before));
           assertThat(sourcesInRows(after)).isEqualTo(onlySources(before));
         }
       }
@@ -377,7 +377,7 @@ final class SyncMarksTest {
         .toList();
   }
 
-  private static List<String> holders(ApplyFixture fixture) {
+  private static List<String> sources(ApplyFixture fixture) {
     return IntStream.range(0, LEASES)
         .boxed()
         .flatMap(client -> fixture.binding(0, StoreSamples.client(client)).stream())
@@ -393,6 +393,6 @@ final class SyncMarksTest {
                     + " "
                     + lease.key()
                     + " "
-                    + lease.holders().stream().map(HoldingSource::source).toList());
+                    + lease.sources().stream().map(LeaseSource::id).toList());
   }
 }

@@ -133,7 +133,7 @@ class UpdateOrderRulesTest {
         .isEqualTo(ItemResult.Outcome.STALE);
     LeaseRecord stored = store.lease(link, ALICE, LEASE);
     assertThat(stored.validEnd()).isEqualTo(storeTime(610));
-    assertThat(stored.holders()).hasSize(2);
+    assertThat(stored.sources()).hasSize(2);
     assertThat(store.binding(link, ALICE).orElseThrow().lastChange()).isEqualTo(changed);
   }
 

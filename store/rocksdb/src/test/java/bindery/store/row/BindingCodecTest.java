@@ -57,7 +57,7 @@ class BindingCodecTest {
             new LinkHint("\uffff".repeat(128), -1, -1, Ipv6Address.parse("2001:db8::1")),
             -1,
             -1,
-            List.of(new HoldingSource(-1, -1)),
+            List.of(new LeaseSource(-1, -1)),
             Bytes.wrap(new byte[LeaseRecord.OPTIONS_MAX]),
             -1,
             "\uffff".repeat(255),
@@ -109,7 +109,7 @@ class BindingCodecTest {
             LinkHint.NONE,
             3,
             5,
-            List.of(new HoldingSource(2, 1)),
+            List.of(new LeaseSource(2, 1)),
             Bytes.EMPTY,
             0,
             "",
@@ -197,13 +197,13 @@ class BindingCodecTest {
       @ForAll("bindings") BindingRecord binding, @ForAll boolean hasOneClock) {
     List<Source> sources =
         binding.leases().values().stream()
-            .flatMap(lease -> lease.holders().stream())
-            .map(holder -> sourceBehind(holder.source(), hasOneClock ? 1 : holder.source() & 3))
+            .flatMap(lease -> lease.sources().stream())
+            .map(holder -> sourceBehind(holder.id(), hasOneClock ? 1 : holder.id() & 3))
             .toList();
     AnswerClocks clocks = new AnswerClocks(sources, SourceClocks.NONE, 0, () -> 0);
     List<Long> shifts =
         binding.leases().values().stream()
-            .map(lease -> clocks.shiftOf(lease.holders(), lease.granted(), lease.validEnd()))
+            .map(lease -> clocks.shiftOf(lease.sources(), lease.granted(), lease.validEnd()))
             .distinct()
             .toList();
     byte[] row = StoreSamples.row(binding);

@@ -26,7 +26,7 @@ final class LeaseHashTest {
           new LinkHint("a", 1, 2, Ipv6Address.parse("2001:db8::1")),
           3,
           4,
-          List.of(new HoldingSource(1, 2)),
+          List.of(new LeaseSource(1, 2)),
           Bytes.parseHex("01"),
           5,
           "host",
@@ -49,7 +49,7 @@ final class LeaseHashTest {
     for (Object variant : variants(LEASE)) {
       LeaseRecord changed = (LeaseRecord) variant;
       boolean isIgnored =
-          !changed.holders().equals(LEASE.holders())
+          !changed.sources().equals(LEASE.sources())
               || changed.sequence() != LEASE.sequence()
               || changed.since() != LEASE.since();
 

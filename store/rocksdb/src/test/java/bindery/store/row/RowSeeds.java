@@ -35,7 +35,7 @@ public final class RowSeeds {
             3,
             5,
             20,
-            new HoldingSource(2, 4),
+            new LeaseSource(2, 4),
             FormerBinding.of(binding, LevelRules.of(3)));
     return List.of(
         seed(0, row),
@@ -57,7 +57,7 @@ public final class RowSeeds {
         new LinkHint("edge-1", 2, 17, null),
         3,
         5,
-        List.of(new HoldingSource(2, 1)),
+        List.of(new LeaseSource(2, 1)),
         Bytes.EMPTY,
         0,
         "cpe",

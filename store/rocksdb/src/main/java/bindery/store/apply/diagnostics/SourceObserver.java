@@ -94,11 +94,11 @@ public final class SourceObserver {
   private static int takenFrom(
       @Nullable Duid client, LeaseDecision decision, ItemOrigin origin, Overlay overlay, long now) {
     LeaseRecord existing = decision.existing();
-    BindingRecord holder = decision.holder();
+    BindingRecord binding = decision.binding();
     if (existing == null
-        || holder == null
+        || binding == null
         || existing.isHeldBy(origin.source())
-        || holder.client().equals(client)
+        || binding.client().equals(client)
         || !overlay.clocks().mayBeLive(existing, now)) {
       return NO_SOURCE;
     }

@@ -11,10 +11,10 @@ import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.source.SweepHolds;
 import org.jspecify.annotations.Nullable;
 
@@ -115,18 +115,18 @@ public final class CoveredPrefixRule {
   }
 
   private boolean isLiveForOtherClient(LeaseKey outer, BindingRecord inner) {
-    BindingRecord holder = bindingOf(outer);
-    return holder != null
-        && !holder.client().equals(inner.client())
-        && overlay.clocks().mayBeLive(holder.indexedLease(outer), now);
+    BindingRecord binding = bindingOf(outer);
+    return binding != null
+        && !binding.client().equals(inner.client())
+        && overlay.clocks().mayBeLive(binding.indexedLease(outer), now);
   }
 
   private int end(BindingRecord binding, LeaseRecord lease) {
     // The tombstone gets a sync generation from before the hold, so it does not block the lease if
     // the source reports it again.
-    HoldingSource omittedBy = lease.holders().get(0);
+    LeaseSource omittedBy = lease.sources().get(0);
     int rows =
-        new LeaseHolderRemover(overlay, holder -> true, omittedBy, now).removeFrom(binding, lease);
+        new LeaseSourceRemover(overlay, each -> true, omittedBy, now).removeFrom(binding, lease);
     if (binding.leases().isEmpty()) {
       // The next exchange of this entry must not find the attributes of a deleted binding.
       binding.clearAttributes();
@@ -156,8 +156,8 @@ public final class CoveredPrefixRule {
   /** Returns the cluster time at which a server last granted or renewed a lease on hold. */
   private long lastUse(LeaseRecord lease) {
     long heldSince = 0;
-    for (HoldingSource holder : lease.holders()) {
-      long since = holds.find(holder.source()).orElseThrow().getSweep().getHold().getSince();
+    for (LeaseSource each : lease.sources()) {
+      long since = holds.find(each.id()).orElseThrow().getSweep().getHold().getSince();
       heldSince = Math.max(heldSince, DhcpTime.ofUnixSeconds(since));
     }
     // A CLT after the start of the hold comes from a clock that was ahead.

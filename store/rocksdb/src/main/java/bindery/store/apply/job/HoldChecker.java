@@ -100,7 +100,7 @@ final class HoldChecker {
     }
     int rows =
         isRenewedByOtherSource(lease, hold)
-            ? new LeaseHolderRemover(overlay, holder -> holder.source() == source, null, now)
+            ? new LeaseSourceRemover(overlay, each -> each.id() == source, null, now)
                 .removeFrom(binding, lease)
             : coveredPrefixes.endIfCovered(binding, lease);
     hold.setMissing(hold.getMissing() + (rows == 0 ? 1 : 0));
@@ -111,7 +111,7 @@ final class HoldChecker {
   // server. This source will not report the lease again, and the renewals keep it from expiring, so
   // it would stay on hold forever.
   private boolean isRenewedByOtherSource(LeaseRecord lease, Hold.Builder hold) {
-    return lease.holders().size() > 1
+    return lease.sources().size() > 1
         && overlay.clocks().toClusterTime(lease).cltt() > DhcpTime.ofUnixSeconds(hold.getSince());
   }
 }

@@ -36,7 +36,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
 
   interface LeaseVisitor {
     /** Processes a lease and returns the approximate number of rows written. */
-    int visit(BindingRecord holder, LeaseRecord lease);
+    int visit(BindingRecord binding, LeaseRecord lease);
   }
 
   // This many leases count as one extra row read, because a step's memory depends on what it
@@ -134,10 +134,10 @@ record JobScan(ByteString cursor, int visited, int changed) {
           if (owner == null || !row.mayBeHeldBy(source) || !needsVisit.test(lease)) {
             return new Cost(0, 0);
           }
-          BindingRecord holder = overlay.binding(owner);
-          LeaseRecord stored = holder.indexedLease(lease);
-          overlay.upgradeLeaseRow(row, holder, stored);
-          return Cost.of(holder.leases().size(), visitor.visit(holder, stored));
+          BindingRecord binding = overlay.binding(owner);
+          LeaseRecord stored = binding.indexedLease(lease);
+          overlay.upgradeLeaseRow(row, binding, stored);
+          return Cost.of(binding.leases().size(), visitor.visit(binding, stored));
         });
   }
 

@@ -114,9 +114,8 @@ public final class JobStepRunner {
 
   private StepResult removeSource(Job job) {
     Removal removal = job.getRemoval();
-    LeaseHolderRemover remover =
-        new LeaseHolderRemover(
-            overlay, holder -> holder.source() == removal.getSourceId(), null, now);
+    LeaseSourceRemover remover =
+        new LeaseSourceRemover(overlay, source -> source.id() == removal.getSourceId(), null, now);
     JobScan scan =
         JobScan.scanLeases(
             reader,

@@ -160,7 +160,7 @@ public final class RetentionPurge {
     boolean isKept = false;
     for (LeaseRecord lease : List.copyOf(binding.leases().values())) {
       if (lease.validEnd() < cutoff) {
-        if (lease.holders().stream().anyMatch(holder -> silentSources.contains(holder.source()))
+        if (lease.sources().stream().anyMatch(source -> silentSources.contains(source.id()))
             || overlay.clocks().mayBeInUse(lease, cutoff, overlay.rules())) {
           isKept = true;
         } else {

@@ -12,8 +12,8 @@ import bindery.store.model.Guests;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.source.FeederSessions;
 import bindery.store.source.PendingJobs;
 import bindery.store.source.SyncMarks;
@@ -167,9 +167,9 @@ final class SweepRunner {
   }
 
   private void countLease(LeaseRecord lease, Sweep.Builder sweep) {
-    for (HoldingSource holder : lease.holders()) {
-      if (holder.source() == sweep.getSourceId()) {
-        boolean isOmitted = holder.generation() < sweep.getGeneration();
+    for (LeaseSource each : lease.sources()) {
+      if (each.id() == sweep.getSourceId()) {
+        boolean isOmitted = each.generation() < sweep.getGeneration();
         sweep.setIsEmpty(sweep.getIsEmpty() && !isOmitted);
         if (overlay.clocks().mayBeInUse(lease, now, overlay.rules())) {
           sweep.setLive(sweep.getLive() + 1).setGoing(sweep.getGoing() + (isOmitted ? 1 : 0));
@@ -197,11 +197,11 @@ final class SweepRunner {
   private StepResult removeUnmarked(Job job) {
     Sweep sweep = job.getSweep();
     int source = sweep.getSourceId();
-    LeaseHolderRemover remover =
-        new LeaseHolderRemover(
+    LeaseSourceRemover remover =
+        new LeaseSourceRemover(
             overlay,
-            holder -> holder.source() == source && holder.generation() < sweep.getGeneration(),
-            new HoldingSource(source, sweep.getGeneration()),
+            each -> each.id() == source && each.generation() < sweep.getGeneration(),
+            new LeaseSource(source, sweep.getGeneration()),
             now);
     JobScan scan =
         sweep.getIsEmpty()

@@ -39,8 +39,8 @@ final class BindingChooser {
   LeaseDecision.Placement choose(
       LeaseCandidate put, int link, DecodedExchange exchange, Duid client) {
     BindingKey primary = new BindingKey(link, client);
-    BindingRecord holder = put.holder();
-    BindingRecord own = holder != null && holder.key().primary().equals(primary) ? holder : null;
+    BindingRecord binding = put.binding();
+    BindingRecord own = binding != null && binding.key().primary().equals(primary) ? binding : null;
 
     ClientLine line = ClientLine.UNKNOWN;
     if (exchange.relayed()) {

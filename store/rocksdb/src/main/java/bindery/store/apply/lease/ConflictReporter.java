@@ -138,7 +138,7 @@ final class ConflictReporter {
   }
 
   private void addPredecessors(LeaseDecision put, Map<LeaseKey, Conflict> conflicts) {
-    BindingRecord binding = put.applies() ? put.target() : put.holder();
+    BindingRecord binding = put.applies() ? put.target() : put.binding();
     if (binding == null
         || !binding.client().equals(exchange.client())
         || binding.key().isRegistered()) {
@@ -151,7 +151,7 @@ final class ConflictReporter {
     boolean searchesAllLines =
         put.verdict().isCorrection()
             || (exchange.copy()
-                && (!own.isPrimary() || (put.applies() && !binding.equals(put.holder()))));
+                && (!own.isPrimary() || (put.applies() && !binding.equals(put.binding()))));
     List<BindingKey> usual = own.isPrimary() ? List.of(own) : List.of(own, own.primary());
     List<LeaseRecord> leases =
         siblings.newestFirst(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * Compares an update to a lease with the stored state, for {@link LeaseArbiter}: the later CLT
  * wins, regardless of client, and the update's origin breaks ties.
  *
- * <p>At equal CLT, a copy only marks its source as a holder. An update from the feeder that made
+ * <p>At equal CLT, a copy only adds its source to the lease. An update from the feeder that made
  * the last change wins, because its items are applied once and in order. Across feeders, an end
  * beats a put of the same client, a put beats another client's end, and of two puts the stored one
  * stays. An end that was inferred because a resync omitted the lease loses to any put, even a copy,
@@ -51,7 +51,7 @@ record ConflictResolver(
   /** Returns true if the update is later than the stored lease or its tombstone. */
   boolean beatsSameLease(LeaseCandidate candidate, @Nullable Duid client) {
     LeaseRecord existing = candidate.existing();
-    BindingRecord holder = candidate.holder();
+    BindingRecord binding = candidate.binding();
     Tombstone tombstone = candidate.tombstone();
     return switch (candidate.update().operation()) {
       case PUT ->
@@ -60,13 +60,13 @@ record ConflictResolver(
                   ? putBeats(existing)
                   : (tombstone == null || putBeats(tombstone, client)));
       case END -> {
-        if (existing != null && holder != null) {
-          yield endBeats(existing, client, holder.client(), candidate.update().isDecline());
+        if (existing != null && binding != null) {
+          yield endBeats(existing, client, binding.client(), candidate.update().isDecline());
         }
         yield tombstone == null ? !copy : endBeats(tombstone);
       }
       case SEEN ->
-          holder != null && holder.client().equals(client) && attributesBeat(holder.cltt());
+          binding != null && binding.client().equals(client) && attributesBeat(binding.cltt());
       case UNRECOGNIZED -> false;
     };
   }

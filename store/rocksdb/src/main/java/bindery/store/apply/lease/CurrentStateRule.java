@@ -94,8 +94,8 @@ final class CurrentStateRule {
     long end = DhcpTime.end(update.granted(), update.valid());
     boolean isEqual =
         stored != null
-            && candidate.holder() != null
-            && candidate.holder().client().equals(exchange.client())
+            && candidate.binding() != null
+            && candidate.binding().client().equals(exchange.client())
             && storedEnd == end
             && stored.preferredEnd()
                 == Math.min(end, DhcpTime.end(update.granted(), update.preferred()));
@@ -141,11 +141,9 @@ final class CurrentStateRule {
   }
 
   private boolean isFromThisResync(LeaseRecord lease) {
-    return lease.holders().stream()
+    return lease.sources().stream()
         .anyMatch(
-            holder ->
-                holder.source() == source.getId()
-                    && holder.generation() >= feeder.getSyncGeneration());
+            each -> each.id() == source.getId() && each.generation() >= feeder.getSyncGeneration());
   }
 
   private boolean isFromThisResync(@Nullable Tombstone tombstone) {

@@ -14,16 +14,16 @@ import bindery.store.source.FeederContext;
 record DisputedEnds(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
   /** Marks the lease of an update that has lost. Call it after the exchange has been applied. */
   void record(LeaseDecision decision) {
-    BindingRecord holder = decision.holder();
-    if (decision.applies() || holder == null || !decision.candidate().mayEndEarly(exchange)) {
+    BindingRecord binding = decision.binding();
+    if (decision.applies() || binding == null || !decision.candidate().mayEndEarly(exchange)) {
       return;
     }
-    LeaseRecord stored = holder.leases().get(decision.update().key());
+    LeaseRecord stored = binding.leases().get(decision.update().key());
     if (stored != null
         && !stored.isEndDisputed()
         && stored.isLive(sender.time().second())
         && isCredible(decision.candidate(), stored)) {
-      overlay.put(holder, stored.withEndDisputed(true), false);
+      overlay.put(binding, stored.withEndDisputed(true), false);
     }
   }
 

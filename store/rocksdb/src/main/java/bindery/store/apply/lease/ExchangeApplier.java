@@ -15,8 +15,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.FormerBinding;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.Tombstone;
 import bindery.store.source.FeederContext;
 import bindery.v1.RejectReason;
@@ -228,7 +228,7 @@ public final class ExchangeApplier {
         if (!decision.verdict().isDisregarded()
             && !(rules.sweepsDespiteExpiredCopy()
                 && resolver.isExpiredOlderCopy(decision.candidate()))) {
-          markHolder(decision, exchange.client(), origin);
+          markSource(decision, exchange.client(), origin);
         }
         continue;
       }
@@ -243,7 +243,7 @@ public final class ExchangeApplier {
           addClientBinding(clientBindings, exchange, decision);
         }
         case SEEN -> {
-          markHolder(decision, exchange.client(), origin);
+          markSource(decision, exchange.client(), origin);
           addClientBinding(clientBindings, exchange, decision);
         }
         case UNRECOGNIZED ->
@@ -273,8 +273,8 @@ public final class ExchangeApplier {
       }
     }
     for (LeaseDecision decision : decisions) {
-      clearIfEmpty(decision.holder());
-      decision.otherLengths().forEach(replaced -> clearIfEmpty(replaced.holder()));
+      clearIfEmpty(decision.binding());
+      decision.otherLengths().forEach(replaced -> clearIfEmpty(replaced.binding()));
     }
     for (BindingRecord binding : clientBindings) {
       new BindingChooser(overlay).restorePrimary(binding, now);
@@ -297,15 +297,15 @@ public final class ExchangeApplier {
             decision ->
                 decision.applies()
                     && decision.update().operation() == Operation.SEEN
-                    && binding.equals(decision.holder()));
+                    && binding.equals(decision.binding()));
   }
 
   private static void addClientBinding(
       Set<BindingRecord> clientBindings, DecodedExchange exchange, LeaseDecision decision) {
-    if (decision.holder() != null
+    if (decision.binding() != null
         && decision.candidate().isHeldBy(exchange.client())
         && decision.update().involvesClient()) {
-      clientBindings.add(decision.holder());
+      clientBindings.add(decision.binding());
     }
   }
 
@@ -319,12 +319,12 @@ public final class ExchangeApplier {
     DecodedLease lease = decision.update();
     BindingRecord target = Objects.requireNonNull(decision.target());
     LinkHint mergedHint = hint;
-    List<HoldingSource> holders = List.of(new HoldingSource(origin.source(), origin.generation()));
-    BindingRecord holder = decision.holder();
-    if (decision.existing() != null && holder != null) {
+    List<LeaseSource> sources = List.of(new LeaseSource(origin.source(), origin.generation()));
+    BindingRecord binding = decision.binding();
+    if (decision.existing() != null && binding != null) {
       mergedHint = links.chooseHint(decision.existing().hint(), hint);
-      if (holder.client().equals(target.client())) {
-        holders = withHolder(decision.existing().holders(), origin);
+      if (binding.client().equals(target.client())) {
+        sources = withSource(decision.existing().sources(), origin);
       }
     }
     boolean isNew = !target.leases().containsKey(lease.key());
@@ -335,21 +335,21 @@ public final class ExchangeApplier {
     times.cltt = decision.rank(exchange);
     times.since = exchange.cltt();
     LeaseRecord granted =
-        LeaseRecord.fromUpdate(lease, times, mergedHint, origin, holders)
+        LeaseRecord.fromUpdate(lease, times, mergedHint, origin, sources)
             .withLineAssumed(isLineAssumed(exchange, decision, target));
     if (!isNew
         && decision.verdict() != Verdict.OWNER_FIRST
         && isRepeated(decision.existing(), granted)) {
-      markHolder(decision, exchange.client(), origin);
+      markSource(decision, exchange.client(), origin);
       return target;
     }
     if (decision.existing() != null && decision.candidate().isHeldBy(target.client())) {
       overlay.history().onReported(decision.existing());
     }
     granted = periods.put(decision, target.key(), granted);
-    if (holder != null && !holder.key().equals(target.key())) {
-      overlay.remove(holder, lease.key());
-      holder.setLastChange(now);
+    if (binding != null && !binding.key().equals(target.key())) {
+      overlay.remove(binding, lease.key());
+      binding.setLastChange(now);
     }
     overlay.put(target, granted, isNew);
     if (rules.storesMarks() && granted.isLive(now)) {
@@ -416,20 +416,20 @@ public final class ExchangeApplier {
       ItemOrigin origin,
       LeasePeriodTracker periods) {
     for (LeaseCandidate.OtherLength replaced : put.otherLengths()) {
-      BindingRecord holder = replaced.holder();
+      BindingRecord binding = replaced.binding();
       LeaseKey key = replaced.lease().key();
       // The same exchange may have ended or renewed it.
-      LeaseRecord stored = holder.leases().get(key);
+      LeaseRecord stored = binding.leases().get(key);
       if (rules.replacesUnlessGranted()
           ? stored != null && !granted.contains(key)
           : replaced.lease().equals(stored)) {
-        periods.replace(holder, replaced.lease(), Objects.requireNonNull(exchange.client()), put);
-        overlay.remove(holder, key);
-        holder.setLastChange(now);
+        periods.replace(binding, replaced.lease(), Objects.requireNonNull(exchange.client()), put);
+        overlay.remove(binding, key);
+        binding.setLastChange(now);
         overlay.putTombstone(
             key,
             new Tombstone(
-                holder.client(), put.rank(exchange), origin.feeder(), origin.sequence(), now));
+                binding.client(), put.rank(exchange), origin.feeder(), origin.sequence(), now));
       }
     }
   }
@@ -449,12 +449,12 @@ public final class ExchangeApplier {
     Duid client = exchange.client();
     FormerBinding former =
         decision.tombstone() == null ? FormerBinding.NONE : decision.tombstone().former();
-    if (decision.holder() != null && decision.existing() != null) {
-      periods.end(decision.holder(), decision.existing(), decision);
-      client = decision.holder().client();
-      former = FormerBinding.of(decision.holder(), rules);
-      overlay.remove(decision.holder(), key);
-      decision.holder().setLastChange(now);
+    if (decision.binding() != null && decision.existing() != null) {
+      periods.end(decision.binding(), decision.existing(), decision);
+      client = decision.binding().client();
+      former = FormerBinding.of(decision.binding(), rules);
+      overlay.remove(decision.binding(), key);
+      decision.binding().setLastChange(now);
     }
     overlay.putTombstone(
         key,
@@ -469,10 +469,10 @@ public final class ExchangeApplier {
             supersededUntil));
   }
 
-  /** Records the source as a holder of the lease, even if its update is stale. */
-  private void markHolder(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
+  /** Adds the item's source to the lease and marks the lease, even if its update is stale. */
+  private void markSource(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
     if (decision.existing() == null
-        || decision.holder() == null
+        || decision.binding() == null
         || !decision.candidate().isHeldBy(client)
         || decision.update().operation() == Operation.END) {
       return;
@@ -480,39 +480,39 @@ public final class ExchangeApplier {
     if (!decision.existing().isEndDisputed()) { // that doubt stays in the lease
       overlay.history().onReported(decision.existing());
     }
-    List<HoldingSource> holders = withHolder(decision.existing().holders(), origin);
+    List<LeaseSource> sources = withSource(decision.existing().sources(), origin);
     if (rules.storesMarks() && decision.existing().isLive(now)) {
       marker.mark(origin, decision.existing().key());
-      if (holders.size() == decision.existing().holders().size()) {
+      if (sources.size() == decision.existing().sources().size()) {
         // The source already holds the lease, and the mark records its new generation.
         return;
       }
     }
-    if (!holders.equals(decision.existing().holders())) {
+    if (!sources.equals(decision.existing().sources())) {
       // An earlier update in this exchange may have started a new period for this lease. The
       // decision's copy of the lease would undo that.
       LeaseRecord stored =
           rules.endsPeriodOnce()
-              ? decision.holder().indexedLease(decision.update().key())
+              ? decision.binding().indexedLease(decision.update().key())
               : decision.existing();
-      overlay.put(decision.holder(), stored.withHolders(holders), false);
+      overlay.put(decision.binding(), stored.withSources(sources), false);
     }
   }
 
-  private static List<HoldingSource> withHolder(List<HoldingSource> holders, ItemOrigin origin) {
-    HoldingSource self = new HoldingSource(origin.source(), origin.generation());
-    if (holders.size() == 1 && holders.get(0).source() == self.source()) {
+  private static List<LeaseSource> withSource(List<LeaseSource> sources, ItemOrigin origin) {
+    LeaseSource self = new LeaseSource(origin.source(), origin.generation());
+    if (sources.size() == 1 && sources.get(0).id() == self.id()) {
       return List.of(self);
     }
-    List<HoldingSource> result = new ArrayList<>(holders.size() + 1);
+    List<LeaseSource> result = new ArrayList<>(sources.size() + 1);
     boolean placed = false;
-    for (HoldingSource holder : holders) {
-      if (!placed && holder.source() >= self.source()) {
+    for (LeaseSource source : sources) {
+      if (!placed && source.id() >= self.id()) {
         result.add(self);
         placed = true;
       }
-      if (holder.source() != self.source()) {
-        result.add(holder);
+      if (source.id() != self.id()) {
+        result.add(source);
       }
     }
     if (!placed) {

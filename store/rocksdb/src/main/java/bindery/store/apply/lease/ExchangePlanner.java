@@ -46,7 +46,7 @@ final class ExchangePlanner {
     List<LeaseCandidate> candidates = new ArrayList<>(exchange.leases().size());
     for (DecodedLease update : exchange.leases()) {
       LeaseCandidate candidate = lookUp(update, likelyLink);
-      sizeCheck.checkLoaded(candidate.holder());
+      sizeCheck.checkLoaded(candidate.binding());
       candidates.add(candidate);
     }
     addOtherLengthsAndCountLosses(candidates);
@@ -66,7 +66,7 @@ final class ExchangePlanner {
     return decisions;
   }
 
-  /** Finds the lease's holder. The hint usually points to it, which saves a read. */
+  /** Finds the lease's binding. The hint usually points to it, which saves a read. */
   private LeaseCandidate lookUp(DecodedLease update, OptionalInt likelyLink) {
     Duid client = exchange.client();
     if (client != null && likelyLink.isPresent()) {
@@ -82,8 +82,8 @@ final class ExchangePlanner {
       return new LeaseCandidate(
           update, null, null, row == null ? null : row.tombstone(), List.of());
     }
-    BindingRecord holder = overlay.binding(owner);
-    return new LeaseCandidate(update, holder, holder.indexedLease(update.key()), null, List.of());
+    BindingRecord binding = overlay.binding(owner);
+    return new LeaseCandidate(update, binding, binding.indexedLease(update.key()), null, List.of());
   }
 
   /**

@@ -43,7 +43,7 @@ final class ExchangeSizeCheck {
    * Checks the bindings loaded so far, to stop before more are loaded. The largest may have any
    * size.
    *
-   * @param last the binding that was looked up last; null if that lease has no holder
+   * @param last the binding that was looked up last; null if that lease has no binding
    */
   void checkLoaded(@Nullable BindingRecord last) throws RejectedItemException {
     if (last != null) {
@@ -74,14 +74,14 @@ final class ExchangeSizeCheck {
   void check(DecodedExchange exchange, List<LeaseDecision> decisions) throws RejectedItemException {
     Map<BindingRecord, Growth> touched = new LinkedHashMap<>();
     for (LeaseDecision decision : decisions) {
-      if (decision.holder() != null) {
-        Growth growth = touched.computeIfAbsent(decision.holder(), key -> new Growth());
+      if (decision.binding() != null) {
+        Growth growth = touched.computeIfAbsent(decision.binding(), key -> new Growth());
         boolean isMarked =
-            !decision.applies() && decision.holder().client().equals(exchange.client());
+            !decision.applies() && decision.binding().client().equals(exchange.client());
         if (decision.existing() != null
             && isMarked
             && decision.update().operation() != Operation.END) {
-          growth.bytes += LeaseRecord.HOLDER_BYTES * newHolders(decision.existing());
+          growth.bytes += LeaseRecord.SOURCE_BYTES * newSources(decision.existing());
         }
       }
       BindingRecord target = decision.target();
@@ -99,7 +99,7 @@ final class ExchangeSizeCheck {
     checkTotal(total - largest);
   }
 
-  private int newHolders(LeaseRecord existing) {
+  private int newSources(LeaseRecord existing) {
     return existing.isHeldBy(source) ? 0 : 1;
   }
 
@@ -107,12 +107,12 @@ final class ExchangeSizeCheck {
       LeaseDecision decision, DecodedExchange exchange, BindingRecord target, Growth growth) {
     DecodedLease lease = decision.update();
     LeaseRecord existing = target.leases().get(lease.key());
-    int holders =
+    int sources =
         decision.existing() == null
             ? 1
-            : decision.existing().holders().size() + newHolders(decision.existing());
+            : decision.existing().sources().size() + newSources(decision.existing());
     long bytes =
-        LeaseRecord.maxEncodedSize(lease.options(), lease.hostname(), exchange.linkName(), holders);
+        LeaseRecord.maxEncodedSize(lease.options(), lease.hostname(), exchange.linkName(), sources);
     growth.isPut = true;
     growth.leases += existing == null ? 1 : 0;
     growth.bytes += Math.max(0, bytes - (existing == null ? 0 : existing.maxEncodedSize()));

@@ -85,14 +85,14 @@ record GuestRule(
    */
   private boolean isTaken(LeaseKey key) {
     LeaseOwnerRow row = overlay.lease(key);
-    BindingKey holder = row == null ? null : row.owner();
-    if (holder == null || holder.client().equals(exchange.client())) {
+    BindingKey owner = row == null ? null : row.owner();
+    if (owner == null || owner.client().equals(exchange.client())) {
       return false;
     }
     if (!sizeCheck.hasRoom()) {
       return true;
     }
-    LeaseRecord stored = overlay.binding(holder).indexedLease(key);
+    LeaseRecord stored = overlay.binding(owner).indexedLease(key);
     return stored.feeder() != sender.feeder().getId() && isInUse(stored);
   }
 

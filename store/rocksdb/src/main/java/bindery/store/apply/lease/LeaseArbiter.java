@@ -163,15 +163,15 @@ record LeaseArbiter(
     }
     DecodedLease update = lease.update();
     LeaseRecord stored = lease.existing();
-    BindingRecord holder = lease.holder();
+    BindingRecord binding = lease.binding();
     return update.operation() == Operation.PUT
         && stored != null
-        && holder != null
+        && binding != null
         && stored.isLive(order.slowerNow())
         && (stored.iaid() != update.iaid()
             || !stored.hostname().equals(update.hostname())
             || (exchange.relayed()
-                && !holder.hasRelaysOf(exchange)
-                && !ClientLine.of(holder).isSamePath(ClientLine.of(exchange))));
+                && !binding.hasRelaysOf(exchange)
+                && !ClientLine.of(binding).isSamePath(ClientLine.of(exchange))));
   }
 }

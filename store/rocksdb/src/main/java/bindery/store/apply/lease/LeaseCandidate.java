@@ -14,20 +14,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * Pairs one lease update with the stored state that it competes with.
  *
- * @param holder the binding that has {@code existing}; both are null if the lease is not stored
+ * @param binding the binding that has {@code existing}; both are null if the lease is not stored
  * @param otherLengths the source's prefixes with the same address, which a put of a new prefix
  *     replaces
  */
 record LeaseCandidate(
     DecodedLease update,
-    @Nullable BindingRecord holder,
+    @Nullable BindingRecord binding,
     @Nullable LeaseRecord existing,
     @Nullable Tombstone tombstone,
     List<OtherLength> otherLengths) {
-  record OtherLength(BindingRecord holder, LeaseRecord lease) {}
+  record OtherLength(BindingRecord binding, LeaseRecord lease) {}
 
   LeaseCandidate withOtherLengths(List<OtherLength> found) {
-    return new LeaseCandidate(update, holder, existing, tombstone, found);
+    return new LeaseCandidate(update, binding, existing, tombstone, found);
   }
 
   boolean isPut() {
@@ -35,7 +35,7 @@ record LeaseCandidate(
   }
 
   boolean isHeldBy(@Nullable Duid client) {
-    return holder != null && holder.client().equals(client);
+    return binding != null && binding.client().equals(client);
   }
 
   /** Returns true if this client holds the lease, and has certainly released or declined it. */

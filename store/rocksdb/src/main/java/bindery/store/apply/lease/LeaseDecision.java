@@ -47,8 +47,8 @@ public final class LeaseDecision {
     return candidate.update();
   }
 
-  public @Nullable BindingRecord holder() {
-    return candidate.holder();
+  public @Nullable BindingRecord binding() {
+    return candidate.binding();
   }
 
   /** Returns the lease as it was stored before the exchange. */

@@ -66,38 +66,38 @@ final class LeasePeriodTracker {
   /** Returns the lease of a put with the start of its period. Call this before changing a row. */
   LeaseRecord put(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
     LeaseRecord existing = decision.existing();
-    BindingRecord holder = decision.holder();
+    BindingRecord binding = decision.binding();
     if (decision.verdict().overrules()) {
       return putBackdated(decision, target, lease);
     }
-    if (existing == null || holder == null) {
+    if (existing == null || binding == null) {
       return start(lease, effectiveTime);
     }
-    if (!isSameLocation(holder, target, decision.line()) || expiry(existing) < effectiveTime) {
-      endReplaced(holder, existing, reasonForLeaving(holder, target));
+    if (!isSameLocation(binding, target, decision.line()) || expiry(existing) < effectiveTime) {
+      endReplaced(binding, existing, reasonForLeaving(binding, target));
       return start(lease, effectiveTime);
     }
     if (expiry(existing) > now && expiry(lease) <= now) {
       // The put moves the expiry into the past. It needs a record, because a search for the leases
       // that expired since a given time would miss it.
-      history.endPeriod(holder, existing, expiry(lease), cltt, Reason.EXPIRED);
+      history.endPeriod(binding, existing, expiry(lease), cltt, Reason.EXPIRED);
       return start(lease, expiry(lease));
     }
-    if (changesDetails(holder, existing, target, lease)) {
-      LeaseRecord open = withOpenPeriod(holder, existing);
-      history.endPeriod(holder, open, effectiveTime, existing.cltt(), Reason.UPDATED);
+    if (changesDetails(binding, existing, target, lease)) {
+      LeaseRecord open = withOpenPeriod(binding, existing);
+      history.endPeriod(binding, open, effectiveTime, existing.cltt(), Reason.UPDATED);
       return start(lease, Math.max(effectiveTime, history.periodStart(open)));
     }
-    if (!holder.key().equals(target)) {
+    if (!binding.key().equals(target)) {
       started.add(lease.key()); // its period already has the target's line
     }
-    return history.startPeriod(lease, history.periodStart(withOpenPeriod(holder, existing)));
+    return history.startPeriod(lease, history.periodStart(withOpenPeriod(binding, existing)));
   }
 
   // Returns the lease as it is stored now. An earlier update in this exchange may have started a
   // new period for it.
-  private static LeaseRecord withOpenPeriod(BindingRecord holder, LeaseRecord existing) {
-    return holder.leases().getOrDefault(existing.key(), existing);
+  private static LeaseRecord withOpenPeriod(BindingRecord binding, LeaseRecord existing) {
+    return binding.leases().getOrDefault(existing.key(), existing);
   }
 
   /**
@@ -106,19 +106,20 @@ final class LeasePeriodTracker {
    */
   private LeaseRecord putBackdated(LeaseDecision decision, BindingKey target, LeaseRecord lease) {
     LeaseRecord existing = decision.existing();
-    BindingRecord holder = decision.holder();
+    BindingRecord binding = decision.binding();
     long unchangedUntil = decision.tombstone() == null ? now : decision.tombstone().end();
-    if (existing != null && holder != null) {
-      boolean isInPlace = isSameLocation(holder, target, decision.line());
+    if (existing != null && binding != null) {
+      boolean isInPlace = isSameLocation(binding, target, decision.line());
       if (isInPlace && expiry(existing) > now && expiry(lease) > now) {
-        if (changesDetails(holder, existing, target, lease)) {
-          history.endPeriod(holder, existing, now, existing.cltt(), Reason.UPDATED);
+        if (changesDetails(binding, existing, target, lease)) {
+          history.endPeriod(binding, existing, now, existing.cltt(), Reason.UPDATED);
           return start(lease, now);
         }
         started.add(lease.key());
-        return history.startPeriod(lease, startOfBackdatedRenewal(holder, existing));
+        return history.startPeriod(lease, startOfBackdatedRenewal(binding, existing));
       }
-      endBackdated(holder, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(holder, target));
+      endBackdated(
+          binding, existing, isInPlace ? Reason.EXPIRED : reasonForLeaving(binding, target));
       unchangedUntil = expiry(existing);
     }
     long earliest = earliestChange(unchangedUntil);
@@ -130,9 +131,9 @@ final class LeasePeriodTracker {
   }
 
   /** Returns the start of the period that a backdated renewal continues. */
-  private long startOfBackdatedRenewal(BindingRecord holder, LeaseRecord existing) {
+  private long startOfBackdatedRenewal(BindingRecord binding, LeaseRecord existing) {
     return history.periodStart(
-        rules.continuesRestartedPeriod() ? withOpenPeriod(holder, existing) : existing);
+        rules.continuesRestartedPeriod() ? withOpenPeriod(binding, existing) : existing);
   }
 
   /**
@@ -144,35 +145,35 @@ final class LeasePeriodTracker {
     return rules.centersBackdatedGrants() ? (earliest + now) / 2 : earliest;
   }
 
-  private Reason reasonForLeaving(BindingRecord holder, BindingKey target) {
-    if (!holder.client().equals(target.client())) {
+  private Reason reasonForLeaving(BindingRecord binding, BindingKey target) {
+    if (!binding.client().equals(target.client())) {
       return Reason.REASSIGNED;
     }
-    boolean isFirstLine = holder.link() == target.link() && !ClientLine.of(holder).isKnown();
+    boolean isFirstLine = binding.link() == target.link() && !ClientLine.of(binding).isKnown();
     return isFirstLine && rules.recordsFirstLineAsUpdate() ? Reason.UPDATED : Reason.MOVED;
   }
 
   private boolean changesDetails(
-      BindingRecord holder, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
+      BindingRecord binding, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
     return (rules.recordsDetailChanges() && !existing.hostname().equals(lease.hostname()))
-        || changesDetails(holder, overlay.binding(target));
+        || changesDetails(binding, overlay.binding(target));
   }
 
   /**
    * Returns true if the lease's {@link ClientDetails} change when the exchange puts it into {@code
-   * target}. {@code holder} is its current binding.
+   * target}. {@code binding} is its current binding.
    */
-  boolean changesDetails(BindingRecord holder, BindingRecord target) {
+  boolean changesDetails(BindingRecord binding, BindingRecord target) {
     return rules.recordsDetailChanges()
         && ClientDetails.differ(
-            holder,
+            binding,
             ClientDetails.hardwareAddressAfter(target, exchange, rules),
-            ClientDetails.relayDataAfter(holder, exchange));
+            ClientDetails.relayDataAfter(binding, exchange));
   }
 
-  private void endBackdated(BindingRecord holder, LeaseRecord existing, Reason reason) {
+  private void endBackdated(BindingRecord binding, LeaseRecord existing, Reason reason) {
     history.endPeriod(
-        holder,
+        binding,
         existing,
         earliestChange(toClusterTime(existing.cltt())),
         now,
@@ -197,19 +198,19 @@ final class LeasePeriodTracker {
   }
 
   // A lease can change its binding without a move, for example when its peer-address changes.
-  private static boolean isSameLocation(BindingRecord holder, BindingKey target, ClientLine line) {
-    return holder.key().equals(target)
-        || (holder.key().primary().equals(target.primary())
-            && ClientLine.of(holder).isSameLine(line));
+  private static boolean isSameLocation(BindingRecord binding, BindingKey target, ClientLine line) {
+    return binding.key().equals(target)
+        || (binding.key().primary().equals(target.primary())
+            && ClientLine.of(binding).isSameLine(line));
   }
 
   /** Ends the period of a prefix that the client's prefix of another length replaces. */
-  void replace(BindingRecord holder, LeaseRecord existing, Duid client, LeaseDecision put) {
-    Reason reason = holder.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
+  void replace(BindingRecord binding, LeaseRecord existing, Duid client, LeaseDecision put) {
+    Reason reason = binding.client().equals(client) ? Reason.REMOVED : Reason.REASSIGNED;
     if (put.verdict().overrules()) {
-      endBackdated(holder, existing, reason);
+      endBackdated(binding, existing, reason);
     } else {
-      endReplaced(holder, existing, reason);
+      endReplaced(binding, existing, reason);
     }
   }
 
@@ -218,7 +219,7 @@ final class LeasePeriodTracker {
    * client after a release, which may have been lost in a gap. That gap can end as early as the
    * start of the resync, but the lease is stored until the resync's sweep reaches it.
    */
-  private void endReplaced(BindingRecord holder, LeaseRecord existing, Reason reason) {
+  private void endReplaced(BindingRecord binding, LeaseRecord existing, Reason reason) {
     long earliest = effectiveTime;
     if (rules.doubtsHolderReplacedAfterGap()
         && reason == Reason.REASSIGNED
@@ -226,7 +227,7 @@ final class LeasePeriodTracker {
       long lastKnown = Math.max(toClusterTime(existing.cltt()), feeder.gapStart() - 1);
       earliest = Math.min(earliest, lastKnown);
     }
-    history.endPeriod(holder, existing, earliest, effectiveTime, existing.cltt(), reason);
+    history.endPeriod(binding, existing, earliest, effectiveTime, existing.cltt(), reason);
   }
 
   private LeaseRecord start(LeaseRecord lease, long since) {
@@ -256,28 +257,29 @@ final class LeasePeriodTracker {
   }
 
   /** Ends the period of a lease that the exchange ends, at the most exact time that is known. */
-  void end(BindingRecord holder, LeaseRecord existing, LeaseDecision decision) {
+  void end(BindingRecord binding, LeaseRecord existing, LeaseDecision decision) {
     DecodedLease end = decision.update();
     Reason reason = reasonForEnd(end, existing);
     if (!rules.usesReportedEndTimes()) {
-      history.endPeriod(holder, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
+      history.endPeriod(
+          binding, existing, end.involvesClient() ? effectiveTime : now, cltt, reason);
     } else if (decision.verdict().overrules() && end.endedAt() == 0) {
-      endBackdated(holder, existing, reason);
+      endBackdated(binding, existing, reason);
     } else if (end.endedAt() != 0 && end.endedAt() < existing.cltt() - 1) {
       // The reported end is before the stored CLT, so it belongs to an earlier period. This period
       // ended at an unknown time between its CLT and now.
-      history.endPeriod(holder, existing, toClusterTime(existing.cltt()), now, cltt, reason);
+      history.endPeriod(binding, existing, toClusterTime(existing.cltt()), now, cltt, reason);
     } else if (end.endedAt() != 0) {
-      history.endPeriod(holder, existing, toClusterTime(end.endedAt()), cltt, reason);
+      history.endPeriod(binding, existing, toClusterTime(end.endedAt()), cltt, reason);
     } else if (end.involvesClient() && cltt > existing.cltt()) {
-      history.endPeriod(holder, existing, effectiveTime, cltt, reason);
+      history.endPeriod(binding, existing, effectiveTime, cltt, reason);
     } else if (reason == Reason.EXPIRED && expiry(existing) <= now) {
-      history.endPeriod(holder, existing, now, cltt, reason);
+      history.endPeriod(binding, existing, now, cltt, reason);
     } else {
       // The CLT is that of the last renewal. The feeder would have delivered an earlier end before
       // its last confirmation.
       long earliest = Math.max(effectiveTime, feeder.coveredUntil() - 1);
-      history.endPeriod(holder, existing, earliest, now, cltt, reason);
+      history.endPeriod(binding, existing, earliest, now, cltt, reason);
     }
   }
 
@@ -300,8 +302,8 @@ final class LeasePeriodTracker {
     boolean isEnd = update.operation() == Operation.END;
     long since = isEnd && update.endedAt() != 0 ? toClusterTime(update.endedAt()) : effectiveTime;
     long until = since;
-    if (existing != null && decision.holder() != null) {
-      boolean isHolder = decision.holder().client().equals(exchange.client());
+    if (existing != null && decision.binding() != null) {
+      boolean isHolder = decision.binding().client().equals(exchange.client());
       until = isEnd && isHolder ? toClusterTime(existing.cltt()) : existing.since();
     } else if (!isEnd && decision.tombstone() != null) {
       until = decision.tombstone().end();
@@ -315,9 +317,9 @@ final class LeasePeriodTracker {
   private void recordContradiction(LeaseDecision lost, int source) {
     LeaseRecord existing = lost.existing();
     if (existing == null
-        || lost.holder() == null
+        || lost.binding() == null
         || existing.isHeldBy(source)
-        || lost.holder().client().equals(exchange.client())) {
+        || lost.binding().client().equals(exchange.client())) {
       return;
     }
     DecodedLease grant = lost.update();

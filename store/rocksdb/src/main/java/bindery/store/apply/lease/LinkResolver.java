@@ -297,13 +297,13 @@ public final class LinkResolver {
   }
 
   private static Bytes lastRelayData(LeaseCandidate candidate, Bytes relayData) {
-    return relayData.isEmpty() && candidate.holder() != null
-        ? candidate.holder().relayData()
+    return relayData.isEmpty() && candidate.binding() != null
+        ? candidate.binding().relayData()
         : relayData;
   }
 
   private static int currentLink(LeaseCandidate candidate) {
-    return candidate.holder() == null ? NO_LINK : candidate.holder().link();
+    return candidate.binding() == null ? NO_LINK : candidate.binding().link();
   }
 
   private int currentOrByPrefix(LeaseCandidate candidate) {

@@ -391,7 +391,7 @@ public final class Overlay {
    */
   public void put(BindingRecord binding, LeaseRecord lease, boolean isNew) {
     LeaseRecord previous = isNew ? null : binding.leases().get(lease.key());
-    counts.onHolders(previous == null ? List.of() : previous.holders(), lease.holders());
+    counts.onSourcesChanged(previous == null ? List.of() : previous.sources(), lease.sources());
     if (lease.key().kind() == LeaseKey.Kind.PREFIX
         && (previous == null || previous.since() != lease.since())
         && holds.isAnyMonitored()) {
@@ -434,7 +434,7 @@ public final class Overlay {
   /** Removes a lease from a binding. The caller must set its lease row in the same write. */
   public void remove(BindingRecord binding, LeaseKey lease) {
     LeaseRecord removed = binding.leases().get(lease);
-    counts.onHolders(removed == null ? List.of() : removed.holders(), List.of());
+    counts.onSourcesChanged(removed == null ? List.of() : removed.sources(), List.of());
     binding.remove(lease);
     markChanged(binding);
   }

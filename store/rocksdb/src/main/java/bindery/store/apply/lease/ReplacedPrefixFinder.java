@@ -34,15 +34,15 @@ final class ReplacedPrefixFinder {
       LeaseOwnerRow row = overlay.lease(key);
       BindingKey owner = row == null ? null : row.owner();
       if (owner != null) {
-        BindingRecord holder = overlay.binding(owner);
-        sizeCheck.checkLoaded(holder);
-        LeaseRecord lease = holder.leases().get(key);
+        BindingRecord binding = overlay.binding(owner);
+        sizeCheck.checkLoaded(binding);
+        LeaseRecord lease = binding.leases().get(key);
         // Do not replace a shorter prefix that is on hold. The server has lost that lease instead
         // of replacing it, and its client still uses the addresses outside the new prefix.
         if (lease != null
             && lease.isHeldBy(source)
             && !(length < put.prefix().length() && overlay.holds().isKeptOnlyByHold(lease))) {
-          found.add(new LeaseCandidate.OtherLength(holder, lease));
+          found.add(new LeaseCandidate.OtherLength(binding, lease));
         }
       }
     }

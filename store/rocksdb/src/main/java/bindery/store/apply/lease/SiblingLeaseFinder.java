@@ -49,7 +49,7 @@ record SiblingLeaseFinder(
       primary = new BindingKey(decision.link(), Objects.requireNonNull(exchange.client()));
       iaid = decision.update().iaid();
     } else {
-      primary = Objects.requireNonNull(decision.holder()).key().primary();
+      primary = Objects.requireNonNull(decision.binding()).key().primary();
       iaid = Objects.requireNonNull(decision.existing()).iaid();
     }
     return newestFirst(allLines(primary), key.kind(), iaid).stream()

@@ -4,8 +4,8 @@ import bindery.log.v1.LeasePeriod;
 import bindery.store.apply.lease.Overlay;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.FormerBinding;
-import bindery.store.row.HoldingSource;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseSource;
 import bindery.store.row.Tombstone;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,28 +13,28 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Removes a source from the holders of leases during a sweep or source removal, and ends each lease
- * that has no holder left.
+ * Removes a source from leases during a sweep or source removal, and ends each lease that has no
+ * source left.
  */
-final class LeaseHolderRemover {
+final class LeaseSourceRemover {
   private final Overlay overlay;
-  private final Predicate<HoldingSource> shouldRemove;
-  private final @Nullable HoldingSource omittedBy;
+  private final Predicate<LeaseSource> shouldRemove;
+  private final @Nullable LeaseSource omittedBy;
   private final long now;
 
   /**
    * Creates the remover for one job step.
    *
-   * @param shouldRemove selects the holders to remove
+   * @param shouldRemove selects the sources to remove
    * @param omittedBy the source and sync generation that omitted the leases; stored in a tombstone
    *     so that the rest of that resync cannot restore them. Null when the source itself is
    *     removed, which leaves no tombstone
    * @param now cluster time, in seconds since 2000
    */
-  LeaseHolderRemover(
+  LeaseSourceRemover(
       Overlay overlay,
-      Predicate<HoldingSource> shouldRemove,
-      @Nullable HoldingSource omittedBy,
+      Predicate<LeaseSource> shouldRemove,
+      @Nullable LeaseSource omittedBy,
       long now) {
     this.overlay = overlay;
     this.shouldRemove = shouldRemove;
@@ -42,9 +42,9 @@ final class LeaseHolderRemover {
     this.now = now;
   }
 
-  /** Removes the matching holders of one lease, and returns about how many rows it wrote. */
+  /** Removes the matching sources of one lease, and returns about how many rows it wrote. */
   int removeFrom(BindingRecord binding, LeaseRecord lease) {
-    List<HoldingSource> remaining = new ArrayList<>(lease.holders());
+    List<LeaseSource> remaining = new ArrayList<>(lease.sources());
     if (!remaining.removeIf(shouldRemove)) {
       return 0;
     }
