@@ -30,6 +30,23 @@ import org.slf4j.LoggerFactory;
  * page. A requestor that stops reading therefore holds one page, and gets the current state when it
  * resumes.
  *
+ * <p>A <i>step</i> fills at most one page. The pump moves through these {@linkplain Phase phases}:
+ *
+ * <pre>
+ * from         event                                                 to
+ * ADMITTING    the admission succeeds or fails, or abandon()         READY
+ * READY        no write is in progress, or the answer is abandoned   STEPPING
+ * IDLE         wake() and no write is in progress, or abandon()      STEPPING
+ * STEPPING     the scan queue was full, and the retry is due         READY
+ * STEPPING     the step leaves more to send                          READY
+ * STEPPING     the step leaves nothing to send                       IDLE
+ * STEPPING     the step has released the answer                      FINISHING
+ * FINISHING    no write is in progress, or the answer is abandoned   ENDED
+ * </pre>
+ *
+ * <p>Writing is not a phase. A page is written in READY, IDLE or FINISHING, but an abandoned answer
+ * does not wait for the socket: it takes its last step, and ends, during the write.
+ *
  * <p>Confined to the connection's event loop, except {@link #wake} and {@link #step}. Steps run on
  * a scan thread, one at a time, with exclusive access to the answer.
  */
@@ -48,6 +65,21 @@ public final class ActiveAnswerPump {
     void onWriteFailed(Throwable cause);
   }
 
+  private enum Phase {
+    /** The query waits for its read barrier. */
+    ADMITTING,
+    /** The next step is due. */
+    READY,
+    /** A step is queued, running or waiting for a retry, or its result is not handled yet. */
+    STEPPING,
+    /** The last step left nothing to send, so the next one needs a call of {@code wake}. */
+    IDLE,
+    /** The answer has released the store. Its last page may still be on its way to the socket. */
+    FINISHING,
+    /** The outcome is recorded, and the listener is notified. */
+    ENDED
+  }
+
   private final ActiveQuery query;
   private final QueryScope scope;
   private final ServerContext serverContext;
@@ -59,16 +91,13 @@ public final class ActiveAnswerPump {
   private final PageWriter writer;
   private final long startNanos;
 
-  private boolean isAdmitted;
-  private boolean isStepping;
-  private boolean isWriting;
-  private boolean isLastPageFilled;
-  private boolean hasMore;
-  private boolean hasEnded;
+  private Phase phase = Phase.ADMITTING;
+  private boolean isWriting; // a page is passed to the channel, and not yet accepted by the socket
   private long bytesSent;
   private long lastProgressNanos;
   private long lastSendNanos;
 
+  // Requests that can arrive in any phase, and that other threads set or read.
   private final AtomicBoolean isWoken = new AtomicBoolean();
   private volatile @Nullable String endReason;
   private volatile boolean isAbandoned;
@@ -108,9 +137,16 @@ public final class ActiveAnswerPump {
                   if (failure != null) {
                     endReason = String.valueOf(FutureFailure.cause(failure).getMessage());
                   }
-                  isAdmitted = true;
+                  leaveAdmission();
                   resume();
                 }));
+  }
+
+  // An abandoned query leaves this phase before its admission completes.
+  private void leaveAdmission() {
+    if (phase == Phase.ADMITTING) {
+      phase = Phase.READY;
+    }
   }
 
   /** Signals that there is something to send. Thread-safe and non-blocking. */
@@ -126,15 +162,20 @@ public final class ActiveAnswerPump {
   }
 
   private void resume() {
-    if (!isAdmitted || isStepping || hasEnded || (isWriting && !isAbandoned)) {
-      return; // a running step or write checks again when it completes
+    if (isWriting && !isAbandoned) {
+      return; // the write checks again when it completes
     }
-    if (isLastPageFilled) {
-      end();
-      return;
+    switch (phase) {
+      case READY, IDLE -> submitStep();
+      case FINISHING -> end();
+      case ADMITTING, STEPPING -> {} // the admission or the step checks again when it completes
+      case ENDED -> {}
     }
+  }
+
+  private void submitStep() {
     isWoken.set(false);
-    isStepping = true;
+    phase = Phase.STEPPING;
     try {
       serverContext.scanExecutor().execute(this::step);
     } catch (RejectedExecutionException e) {
@@ -147,7 +188,7 @@ public final class ActiveAnswerPump {
       var unused =
           loop.schedule(
               () -> {
-                isStepping = false;
+                phase = Phase.READY;
                 resume();
               },
               RETRY_MILLIS,
@@ -181,10 +222,9 @@ public final class ActiveAnswerPump {
       release();
     }
     ByteBuf filled = page;
-    boolean isLast = isFinished;
-    boolean morePages = hasMorePages;
+    Phase next = isFinished ? Phase.FINISHING : hasMorePages ? Phase.READY : Phase.IDLE;
     try {
-      loop.execute(() -> onStepDone(filled, isLast, morePages));
+      loop.execute(() -> onStepDone(filled, next));
     } catch (RejectedExecutionException e) {
       release();
       if (filled != null) {
@@ -226,10 +266,8 @@ public final class ActiveAnswerPump {
     return size == 0 ? null : channel.alloc().directBuffer(size, size).writeBytes(buffer, 0, size);
   }
 
-  private void onStepDone(@Nullable ByteBuf page, boolean isLast, boolean hasMorePages) {
-    isStepping = false;
-    isLastPageFilled = isLast;
-    hasMore = hasMorePages;
+  private void onStepDone(@Nullable ByteBuf page, Phase next) {
+    phase = next;
     if (page != null && isAbandoned) {
       page.release();
     } else if (page != null) {
@@ -240,7 +278,7 @@ public final class ActiveAnswerPump {
   }
 
   private void resumeIfNeeded() {
-    if (isLastPageFilled || hasMore || isWoken.get() || isAbandoned) {
+    if (phase != Phase.IDLE || isWoken.get() || isAbandoned) {
       resume();
     }
   }
@@ -253,11 +291,11 @@ public final class ActiveAnswerPump {
 
   private void onPageWritten(@Nullable Throwable cause) {
     isWriting = false;
-    if (cause != null && !isAbandoned && !hasEnded) {
+    if (cause != null && !isAbandoned) {
       listener.onWriteFailed(cause);
       return;
     }
-    if (cause == null && !isLastPageFilled) {
+    if (cause == null && phase != Phase.FINISHING && phase != Phase.ENDED) {
       audit.recordProgress(serverContext.stats().lastQueries);
     }
     lastSendNanos = serverContext.nanos().getAsLong();
@@ -280,7 +318,7 @@ public final class ActiveAnswerPump {
       return now - lastProgressNanos > activeContext.options().sendTimeout().toNanos();
     }
     ActiveAnswer current = answer;
-    if (!isStepping && current != null && isIdle(now)) {
+    if (phase != Phase.STEPPING && current != null && isIdle(now)) {
       lastSendNanos = now;
       current.keepAlive();
     }
@@ -304,12 +342,12 @@ public final class ActiveAnswerPump {
   /** Ends the answer without sending anything more, because the connection is closed. */
   public void abandon() {
     isAbandoned = true;
-    isAdmitted = true;
+    leaveAdmission();
     resume();
   }
 
   private void end() {
-    hasEnded = true;
+    phase = Phase.ENDED;
     ActiveAnswer current = answer;
     QueryOutcome outcome =
         isAbandoned || current == null
