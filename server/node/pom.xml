@@ -19,6 +19,8 @@
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>
+    <!-- Projects that depend on this module do not see our pins. They would get the Android build of Guava, which parts of gRPC ask for. -->
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
     <!-- The tests feed a node with the real feeder. -->
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><scope>test</scope></dependency>
