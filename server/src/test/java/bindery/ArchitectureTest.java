@@ -436,6 +436,36 @@ final class ArchitectureTest {
                   HasOwner.Predicates.With.owner(
                       HasName.Predicates.name("bindery.store.row.LeaseRecord"))));
 
+  /** The only class that may build or change each message of a source's row. */
+  private static final Map<String, String> OWNERS_IN_SOURCE_ROW =
+      Map.of(
+          "Source", "source.SourceRecord",
+          "Feeder", "source.FeederRecord",
+          "ResyncDifferences", "source.FeederRecord",
+          "FeederCoverage", "source.CoverageRecord",
+          "FeederClock", "model.ServerClock",
+          "Guest", "model.Guests");
+
+  // Only FeederRecord can get the nested builders, so only it can let their owners change a row.
+  @ArchTest
+  static void messagesOfASourceRow_areChangedOnlyByTheirOwners(JavaClasses program) {
+    OWNERS_IN_SOURCE_ROW.forEach(
+        (message, owner) ->
+            noClasses()
+                .that(DescribedPredicate.not(inOneOf(GENERATED)))
+                .and()
+                .doNotHaveFullyQualifiedName("bindery.store." + owner)
+                .should()
+                .accessTargetWhere(
+                    JavaAccess.Predicates.target(
+                        HasName.AndFullName.Predicates.fullNameMatching(
+                            "bindery\\.log\\.v1\\."
+                                + message
+                                + "(\\$Builder\\..*|\\.(new|to)Builder.*)")))
+                .because(owner + " names each change as an event, and keeps the invariants")
+                .check(program));
+  }
+
   @ArchTest
   static final ArchRule ONLY_THE_RUNNER_HAS_A_SCHEDULER =
       noClasses()

@@ -10,6 +10,7 @@ import bindery.log.v1.Source;
 import bindery.model.PlainName;
 import bindery.store.StoreView;
 import bindery.store.model.Guests;
+import bindery.store.model.SourceMode;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.CheckFeederResponse.SessionState;
@@ -210,7 +211,8 @@ final class CheckFeederHandler implements AutoCloseable {
         .setExpectsHeartbeats(
             source.getFollows()
                 && source.getFeedersList().stream()
-                    .noneMatch(other -> other.hasCoverage() && other.getId() != feeder.getId()));
+                    .noneMatch(
+                        other -> SourceMode.isLive(other) && other.getId() != feeder.getId()));
     FeederConnection connection = session.connection();
     if (connection.hasGrantCount()) {
       response
@@ -235,7 +237,7 @@ final class CheckFeederHandler implements AutoCloseable {
 
   // Only the packaged feeders send an instance, and with --add they never resync.
   private boolean repairsImports(Source source, Feeder feeder) {
-    if (!feeder.hasCoverage() || feeder.getSyncGeneration() == 0) {
+    if (!SourceMode.isLive(feeder) || feeder.getSyncGeneration() == 0) {
       return false;
     }
     SessionLocator.Located session = sessions.locate(source.getName(), feeder);
@@ -244,7 +246,7 @@ final class CheckFeederHandler implements AutoCloseable {
 
   // An aborted import removes nothing, but may have added leases that the server no longer has.
   private boolean isEndedImport(Source source, Feeder feeder) {
-    return !feeder.hasCoverage()
+    return !SourceMode.isLive(feeder)
         && (!feeder.getSyncOpen()
             || sessions.locate(source.getName(), feeder).state() == SessionState.CLOSED);
   }

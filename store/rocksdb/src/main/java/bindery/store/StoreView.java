@@ -50,9 +50,9 @@ import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
 import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.PendingJobs;
 import bindery.store.source.SourceLiveness;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import java.time.Duration;
 import java.util.List;
@@ -227,7 +227,7 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns all sources, sorted by name. */
   public synchronized List<Source> sources() {
-    return metadata.sources.get(checkOpen(), rows -> List.copyOf(FeederSessions.readSources(rows)));
+    return metadata.sources.get(checkOpen(), rows -> List.copyOf(SourceTable.readStored(rows)));
   }
 
   /**

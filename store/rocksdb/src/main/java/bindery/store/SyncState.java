@@ -1,9 +1,10 @@
 package bindery.store;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.SourceMode;
+import bindery.store.source.Completeness;
 import bindery.store.source.SourceLiveness;
 import java.util.List;
 
@@ -29,17 +30,14 @@ public enum SyncState {
    * ignored.
    */
   static SyncState of(List<Source> sources, Settings settings, ClusterTime time) {
-    boolean fed = sources.stream().anyMatch(Source::getFed);
+    boolean fed = sources.stream().anyMatch(source -> Completeness.of(source) == Completeness.FED);
     List<Source> unfed =
         sources.stream()
-            .filter(source -> !source.getFed())
+            .filter(source -> Completeness.of(source) != Completeness.FED)
             .filter(source -> !fed || !SourceLiveness.isIdle(source, settings, time))
             .toList();
-    boolean syncing =
-        unfed.stream()
-            .flatMap(source -> source.getFeedersList().stream())
-            .anyMatch(Feeder::getSyncOpen);
-    if (unfed.stream().anyMatch(Source::getPartlyFed)) {
+    boolean syncing = unfed.stream().anyMatch(SourceMode::isResyncing);
+    if (unfed.stream().anyMatch(source -> Completeness.of(source) == Completeness.PARTLY_FED)) {
       return PARTLY_FED;
     }
     if (fed) {

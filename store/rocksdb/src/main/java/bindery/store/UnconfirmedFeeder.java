@@ -3,8 +3,9 @@ package bindery.store;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederCoverage;
 import bindery.log.v1.Source;
-import bindery.store.history.HoldDoubts;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.SourceMode;
+import bindery.store.source.SweepHolds;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -27,7 +28,7 @@ public record UnconfirmedFeeder(String name, long seconds) {
       long lastItem = ClusterTime.ofLastItem(feeder).unixSeconds();
       long since = Math.max(feeder.getCoverage().getAccountedUntil(), feeder.getLiveSince());
       long seconds = now - (since == 0 ? lastItem : since);
-      if (feeder.hasCoverage() && seconds > secondsMax(view, feeder.getCoverage())) {
+      if (SourceMode.isLive(feeder) && seconds > secondsMax(view, feeder.getCoverage())) {
         boolean isResyncing =
             now - lastItem <= SECONDS_MAX && (feeder.getSyncOpen() || isSweeping(view, source));
         if (!isResyncing) {
@@ -50,6 +51,6 @@ public record UnconfirmedFeeder(String name, long seconds) {
 
   private static boolean isSweeping(StoreView view, Source source) {
     return view.jobs().stream()
-        .anyMatch(job -> HoldDoubts.blocksConfirmations(job, source.getId(), view.rules()));
+        .anyMatch(job -> SweepHolds.blocksConfirmations(job, source.getId(), view.rules()));
   }
 }

@@ -2,15 +2,11 @@ package bindery.store.apply;
 
 import bindery.log.v1.Apply;
 import bindery.log.v1.ApplyResult;
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Group;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
-import bindery.log.v1.Job;
 import bindery.log.v1.Refusal;
-import bindery.log.v1.Source;
-import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
@@ -23,13 +19,10 @@ import bindery.store.apply.lease.ExchangePrefetcher;
 import bindery.store.apply.lease.LeaseRehomer;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
-import bindery.store.history.HoldDoubts;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.FeederState;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
-import bindery.store.model.ServerClock;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -39,12 +32,12 @@ import bindery.store.row.EntryProgress;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.MetaKey;
 import bindery.store.source.CarriedIdTracker;
-import bindery.store.source.CoverageTracker;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import bindery.store.source.FeederSessions;
-import bindery.store.source.ForcedResync;
 import bindery.store.source.PendingJobs;
-import bindery.store.source.SourceGapLog;
+import bindery.store.source.Resyncs;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import bindery.store.source.SyncMarks;
 import bindery.v1.RejectReason;
@@ -66,13 +59,12 @@ final class FeedEntryApplier {
   private final ClusterTime time;
   private final LevelRules rules;
   private final JobLimits jobLimits;
-  private final FeederSessions sessions;
+  private final SourceTable sources;
   private final PendingJobs jobs;
   private final LinkResolver links;
   private final SourceObserver observer;
-  private final SourceGapLog gaps;
-  private final CoverageTracker coverage;
   private final SyncMarks marks;
+  private final Resyncs resyncs;
   private Part part;
   private boolean isSplit;
 
@@ -92,13 +84,12 @@ final class FeedEntryApplier {
     this.time = time;
     this.rules = rules;
     this.jobLimits = jobLimits;
-    gaps = SourceGapLog.of(reader, rules, time);
-    sessions = new FeederSessions(reader, rules, gaps, time);
+    sources = new SourceTable(reader, rules, time);
     jobs = new PendingJobs(reader);
-    links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
+    links = new LinkResolver(reader.topology(), () -> SourceTable.readStored(reader), rules);
     observer = SourceObserver.attachedTo(reader.database());
-    coverage = new CoverageTracker(gaps, time);
     marks = new SyncMarks(reader);
+    resyncs = new Resyncs(jobs, marks, rules);
     part = newPart();
   }
 
@@ -150,7 +141,7 @@ final class FeedEntryApplier {
     CarriedIdTracker carried = new CarriedIdTracker(reader);
     part.overlay().writeTo(batch, carried);
     carried.writeTo(batch);
-    sessions.writeTo(batch);
+    sources.writeTo(batch);
     jobs.writeTo(batch);
     marks.writeTo(batch);
   }
@@ -168,32 +159,16 @@ final class FeedEntryApplier {
    * when the overlay is full.
    */
   private GroupResult applyGroup(Group group, int first, IntConsumer onFull) {
-    Source.Builder source = sessions.findSource(group.getSource());
-    Feeder.Builder feeder =
-        source == null ? null : FeederSessions.findFeeder(source, group.getFeeder());
-    if (feeder != null && feeder.getSession() == ForcedResync.ENDED_SESSION) {
+    FeederRecord feeder = sources.findFeeder(group.getSource(), group.getFeeder());
+    if (feeder != null && feeder.isSessionEnded()) {
       return resendAfter(
-          feeder.getLastSequence(),
-          "the cluster has lost updates; open the stream again and resync");
+          feeder.lastSequence(), "the cluster has lost updates; open the stream again and resync");
     }
-    if (source == null || feeder == null || feeder.getSession() != group.getSession()) {
-      return GroupResult.newBuilder()
-          .setRefusal(
-              FeederSessions.fenced(
-                  "session "
-                      + group.getSession()
-                      + " of feeder "
-                      + group.getFeeder()
-                      + (feeder == null
-                          ? " is no longer valid: source "
-                              + group.getSource()
-                              + " was removed, or the feeder was removed after a long inactivity"
-                          : " is no longer valid: a feeder with the same name opened a newer"
-                              + " session"),
-                  feeder == null ? 0 : feeder.getEpoch()))
-          .build();
+    if (feeder == null || !feeder.hasSession(group.getSession())) {
+      return fenced(group, feeder);
     }
-    long last = feeder.getLastSequence();
+    SourceRecord source = feeder.source();
+    long last = feeder.lastSequence();
     if (first == 0 && group.getFirstSequence() > last + 1) {
       return resendAfter(
           last,
@@ -204,17 +179,27 @@ final class FeedEntryApplier {
       return resendAfter(
           last,
           "a sweep of source "
-              + source.getName()
+              + source.name()
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
-    boolean reportsClock = group.getSourceClockMillis() != 0 && !feeder.hasGuest();
-    if (first == 0 && rules.recordsServerClocks() && reportsClock) {
-      ServerClock.observe(feeder, group.getSourceClockMillis(), stampMillis, time, rules);
+    boolean reportsClock = group.getSourceClockMillis() != 0 && !feeder.isGuest();
+    if (first == 0 && reportsClock) {
+      feeder.observeClock(group.getSourceClockMillis(), stampMillis);
     }
-    startMarkingIfNeeded(source);
-    links.registerSource(source.getId(), source.getName());
+    GroupResult.Builder results = applyItems(group, feeder, first, onFull);
+    if (reportsClock) {
+      observer.recordClockSkew(source.id(), source.recordSkew(group.getSourceClockMillis()));
+    }
+    return results.setLastSequence(feeder.lastSequence()).build();
+  }
+
+  private GroupResult.Builder applyItems(
+      Group group, FeederRecord feeder, int first, IntConsumer onFull) {
+    SourceRecord source = feeder.source();
+    resyncs.startMarkingIfNeeded(source);
+    links.registerSource(source.id(), source.name());
     ExchangePrefetcher prefetcher =
-        new ExchangePrefetcher(group.getItemsList(), source.getId(), rules.limits(), links);
+        new ExchangePrefetcher(group.getItemsList(), source.id(), rules.limits(), links);
     GroupResult.Builder results = GroupResult.newBuilder();
     for (int i = first; i < group.getItemsCount(); i++) {
       if (part.overlay().isFull()) {
@@ -222,43 +207,41 @@ final class FeedEntryApplier {
       }
       long sequence = group.getFirstSequence() + i;
       ItemResult.Builder result;
-      if (sequence <= feeder.getLastSequence()) {
+      if (sequence <= feeder.lastSequence()) {
         result = ItemResult.newBuilder().setOutcome(ItemResult.Outcome.SEEN_BEFORE);
-      } else if (feeder.hasGuest()) {
-        result = applyGuestItem(group.getItems(i), prefetcher, i, source, feeder, sequence);
-        feeder.setLastSequence(sequence);
-        sessions.markSeen(feeder);
       } else {
         Item item = group.getItems(i);
-        gaps.beforeItem(source, feeder, item);
-        if (rules.tracksCoverage() && !item.hasExchange() && !item.hasUnchanged()) {
-          coverage.beforeItem(source, feeder, item, isSweeping(source));
-        }
-        result = applyItem(item, prefetcher, i, source, feeder, sequence);
-        feeder.setLastSequence(sequence);
-        // A feeder sends Coverage items even while its DHCP server is stopped, so they do not count
-        // as activity of the source.
-        if (!item.hasCoverage() || !rules.tracksCoverage()) {
-          source.setLastItemMillis(time.unixMillis());
-        }
-        sessions.markSeen(feeder);
+        feeder.beginItem(item);
+        result =
+            feeder.isGuest()
+                ? applyGuestItem(item, prefetcher, i, feeder, sequence)
+                : applyItem(item, prefetcher, i, feeder, sequence);
+        feeder.finishItem(item, sequence);
       }
       if (result != null) {
         results.addItems(result.setIndex(i));
       }
     }
-    if (reportsClock) {
-      source.setSkewMillis(group.getSourceClockMillis() - time.unixMillis());
-      observer.recordClockSkew(source.getId(), source.getSkewMillis());
-    }
-    return results.setLastSequence(feeder.getLastSequence()).build();
+    return results;
   }
 
-  private boolean isSweeping(Source.Builder source) {
-    return jobs.find(job -> HoldDoubts.blocksConfirmations(job, source.getId(), rules))
-        .map(Job::getSweep)
-        .filter(sweep -> sweep.getPhase() != Sweep.Phase.SWEEPING || !sweep.getIsEmpty())
-        .isPresent();
+  private static GroupResult fenced(Group group, @Nullable FeederRecord feeder) {
+    String cause =
+        feeder == null
+            ? "source "
+                + group.getSource()
+                + " was removed, or the feeder was removed after a long inactivity"
+            : "a feeder with the same name opened a newer session";
+    String message =
+        "session "
+            + group.getSession()
+            + " of feeder "
+            + group.getFeeder()
+            + " is no longer valid: "
+            + cause;
+    return GroupResult.newBuilder()
+        .setRefusal(FeederSessions.fenced(message, feeder == null ? 0 : feeder.epoch()))
+        .build();
   }
 
   private static GroupResult resendAfter(long lastSequence, String message) {
@@ -273,11 +256,11 @@ final class FeedEntryApplier {
    * source's latest sweep step. That step may have removed the item's leases, and the item has only
    * their keys, so it cannot restore them.
    */
-  private boolean isOutdated(Group group, Source.Builder source, long lastSequence) {
+  private boolean isOutdated(Group group, SourceRecord source, long lastSequence) {
     for (int i = 0; rules.storesMarks() && i < group.getItemsCount(); i++) {
       Item item = group.getItems(i);
       if (item.hasUnchanged()
-          && item.getUnchanged().getSweepSteps() != source.getSweepSteps()
+          && item.getUnchanged().getSweepSteps() != source.sweepSteps()
           && group.getFirstSequence() + i > lastSequence) {
         return true;
       }
@@ -285,60 +268,43 @@ final class FeedEntryApplier {
     return false;
   }
 
-  private void startMarkingIfNeeded(Source.Builder source) {
-    if (rules.storesMarks() && !FeederSessions.isNew(source) && SyncMarks.areNeeded(source, jobs)) {
-      marks.start(source.getId());
-    }
-  }
-
   private ItemResult.@Nullable Builder applyItem(
-      Item item,
-      ExchangePrefetcher prefetcher,
-      int i,
-      Source.Builder source,
-      Feeder.Builder feeder,
-      long sequence) {
+      Item item, ExchangePrefetcher prefetcher, int i, FeederRecord feeder, long sequence) {
+    SourceRecord source = feeder.source();
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
-        long secondsAhead = DhcpTime.ofUnixSeconds(item.getExchange().getCltt()) - time.second();
-        if (secondsAhead > 0) {
-          source.setAhead(source.getAhead() + 1);
-          if (rules.followsServerClock()) {
-            ServerClock.observeCltAhead(feeder, secondsAhead);
-          }
-        }
+        feeder.observeClt(DhcpTime.ofUnixSeconds(item.getExchange().getCltt()));
         ItemResult.Builder result =
-            part.applier()
-                .apply(
-                    prefetcher,
-                    i,
-                    origin(source, feeder, sequence),
-                    new FeederContext(source, feeder, time));
+            part.applier().apply(prefetcher, i, feeder.origin(sequence), feeder);
         part.coveredPrefixes().endInsideNewGrants(source);
         if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
-          markFedUnlessSyncing(source);
+          source.acceptExchange();
         }
         yield result;
       }
-      case UNCHANGED ->
-          applyUnchanged(item.getUnchanged(), source, origin(source, feeder, sequence));
+      case UNCHANGED -> applyUnchanged(item.getUnchanged(), source, feeder.origin(sequence));
       case BEGIN_SYNC -> {
-        source.setSyncGeneration(source.getSyncGeneration() + 1);
-        part.overlay().counts().onResyncBegun(source.getId());
-        feeder.setSyncOpen(true).setSyncGeneration(source.getSyncGeneration());
-        if (rules.followsServerOrder()) {
-          new FeederContext(source, feeder, time).onResyncBegun(sequence);
-        }
-        startMarkingIfNeeded(source);
+        resyncs.begin(feeder, item.getBeginSync(), sequence, part.overlay().counts());
         yield null;
       }
-      case END_SYNC -> endSync(source, feeder, item.getEndSync().getIncomplete());
+      case END_SYNC ->
+          resyncs.end(feeder, item.getEndSync(), part.overlay().counts())
+              ? null
+              : rejected(
+                  RejectReason.NO_SYNC_OPEN,
+                  "cannot end a resync: this feeder has none in progress (expected begin_sync first)");
       case ALIVE -> {
-        source.setFollows(true);
-        observer.recordHeartbeat(source.getId(), feeder.getId(), item.getAlive(), time.second());
+        feeder.receiveHeartbeat(item.getAlive(), resyncs.isSweeping(source));
+        observer.recordHeartbeat(source.id(), feeder.id(), item.getAlive(), time.second());
         yield null;
       }
-      case COVERAGE -> rules.tracksCoverage() ? null : rejectedAsEmpty();
+      case COVERAGE -> {
+        if (!rules.tracksCoverage()) {
+          yield rejectedAsEmpty();
+        }
+        feeder.receiveConfirmation(item.getCoverage(), resyncs.isSweeping(source));
+        yield null;
+      }
       case VOID -> null;
       case KIND_NOT_SET -> rejectedAsEmpty();
     };
@@ -349,28 +315,18 @@ final class FeedEntryApplier {
    * alive.
    */
   private ItemResult.@Nullable Builder applyGuestItem(
-      Item item,
-      ExchangePrefetcher prefetcher,
-      int i,
-      Source.Builder source,
-      Feeder.Builder guest,
-      long sequence) {
+      Item item, ExchangePrefetcher prefetcher, int i, FeederRecord guest, long sequence) {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
         ItemResult.Builder result =
-            part.applier()
-                .apply(
-                    prefetcher,
-                    i,
-                    origin(source, guest, sequence),
-                    new FeederContext(source, guest, time));
-        source.setLastGuestExchange(time.unixSeconds());
+            part.applier().apply(prefetcher, i, guest.origin(sequence), guest);
+        guest.source().recordGuestExchange();
         var unused = part.overlay().takeGrantsDuringHold(); // they end no prefix on hold
         yield result;
       }
       case UNCHANGED -> resultOf(item.getUnchanged());
       case BEGIN_SYNC, END_SYNC -> {
-        guest.getGuestBuilder().setIsReplaying(item.getBeginSync().getReplaysJournal());
+        guest.replayAsGuest(item.getBeginSync().getReplaysJournal());
         yield null;
       }
       case ALIVE, COVERAGE, VOID -> null;
@@ -378,17 +334,8 @@ final class FeedEntryApplier {
     };
   }
 
-  private ItemOrigin origin(Source.Builder source, Feeder.Builder feeder, long sequence) {
-    return new ItemOrigin(
-        source.getId(),
-        source.getSyncGeneration(),
-        feeder.getId(),
-        sequence,
-        rules.tracksCoverage() ? CoverageTracker.stateOf(feeder, rules) : FeederState.UNKNOWN);
-  }
-
   private ItemResult.@Nullable Builder applyUnchanged(
-      Unchanged item, Source.Builder source, ItemOrigin origin) {
+      Unchanged item, SourceRecord source, ItemOrigin origin) {
     if (!rules.storesMarks()) {
       // Older versions do not know this kind of item and see it as empty. Return the same result.
       return rejectedAsEmpty();
@@ -396,13 +343,13 @@ final class FeedEntryApplier {
     try {
       for (LeaseKey lease : CompactLeaseList.decode(item.getLeases().toByteArray())) {
         if (marks.mark(origin, lease) && isCountable(item, source, lease)) {
-          part.overlay().counts().onMarked(source.getId());
+          part.overlay().counts().onMarked(source.id());
         }
       }
     } catch (IllegalArgumentException e) {
       return rejected(RejectReason.MALFORMED_ITEM, String.valueOf(e.getMessage()));
     }
-    markFedUnlessSyncing(source);
+    source.acceptExchange();
     return resultOf(item);
   }
 
@@ -418,61 +365,18 @@ final class FeedEntryApplier {
   // An Unchanged item from before this resync may name a lease that has ended since. Counting it
   // could make the number of marked leases equal the total although the resync omits another lease,
   // and the sweep would then be skipped.
-  private boolean isCountable(Unchanged item, Source.Builder source, LeaseKey lease) {
-    if (!rules.countsLeases() || item.getSyncGeneration() == source.getSyncGeneration()) {
+  private boolean isCountable(Unchanged item, SourceRecord source, LeaseKey lease) {
+    if (!rules.countsLeases() || item.getSyncGeneration() == source.generation()) {
       return true;
     }
     LeaseOwnerRow row = part.overlay().lease(lease);
-    return row != null && row.source() == source.getId();
+    return row != null && row.source() == source.id();
   }
 
   private static ItemResult.Builder rejectedAsEmpty() {
     return rejected(
         RejectReason.MALFORMED_ITEM,
         "the item is empty (expected an exchange, begin_sync, end_sync or alive)");
-  }
-
-  /** A source is complete after its first sync or, if it never syncs, its first exchange. */
-  private void markFedUnlessSyncing(Source.Builder source) {
-    if (!source.getFed() && !source.getPartlyFed() && !FeederSessions.hasOpenSync(source)) {
-      markFed(source);
-    }
-  }
-
-  private void markFed(Source.Builder source) {
-    gaps.onFed(source);
-    source.setFed(true).setPartlyFed(false);
-  }
-
-  /**
-   * Starts a sweep of the leases that were not marked since this feeder's sync began, unless the
-   * sync was incomplete.
-   */
-  private ItemResult.@Nullable Builder endSync(
-      Source.Builder source, Feeder.Builder feeder, boolean isIncomplete) {
-    if (!feeder.getSyncOpen()) {
-      return rejected(
-          RejectReason.NO_SYNC_OPEN,
-          "cannot end a resync: this feeder has none in progress (expected begin_sync first)");
-    }
-    feeder.setSyncOpen(false);
-    if (isIncomplete) {
-      source.setPartlyFed(!source.getFed());
-      if (rules.storesMarks() && !SyncMarks.areNeeded(source, jobs)) {
-        marks.stop(source.getId());
-      }
-      return null;
-    }
-    // The sweep need not count the omitted leases if there can be none: the source is new, or the
-    // resync has marked all its leases.
-    boolean isCounted =
-        (rules.storesMarks() && FeederSessions.isNew(source))
-            || (rules.countsLeases() && part.overlay().counts().areAllMarked(source.getId()));
-    markFed(source);
-    new SweepStarter(jobs, rules, time).start(source, feeder, isCounted);
-    feeder.clearTakeoverGeneration();
-    startMarkingIfNeeded(source);
-    return null;
   }
 
   private static ItemResult.Builder rejected(RejectReason reason, String message) {

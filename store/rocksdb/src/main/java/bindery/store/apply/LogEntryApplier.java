@@ -2,13 +2,11 @@ package bindery.store.apply;
 
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
-import bindery.log.v1.Feeder;
 import bindery.log.v1.ForceResync;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Link;
 import bindery.log.v1.LinkResult;
 import bindery.log.v1.Refusal;
-import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
@@ -40,6 +38,7 @@ import bindery.store.source.FeederSessions;
 import bindery.store.source.ForcedResync;
 import bindery.store.source.LeaseCounts;
 import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import bindery.store.source.SyncMarks;
 import java.util.ArrayList;
@@ -149,7 +148,7 @@ public final class LogEntryApplier {
         case STEP -> step(command.getStep());
         case ACCEPT_SWEEP -> acceptSweep(command.getAcceptSweep());
         case REMOVE_SOURCE -> removeSource(command.getRemoveSource());
-        case REMOVE_FEEDER -> removeFeeder(command.getRemoveFeeder());
+        case REMOVE_FEEDER -> newSessions().remove(command.getRemoveFeeder(), batch);
         case REPORT_FINDINGS -> newSessions().replaceFindings(command.getReportFindings(), batch);
         case FORCE_RESYNC -> forceResync(command.getForceResync());
         case SKIPPED -> skip();
@@ -175,37 +174,14 @@ public final class LogEntryApplier {
 
     private void forceResync(ForceResync request) {
       if (rules.acceptsForcedResync()) {
-        List<Source.Builder> sources =
-            FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
-        ForcedResync.apply(reader, batch, sources, request.getIncarnation(), time);
-        sources.forEach(source -> FeederSessions.write(batch, source));
+        SourceTable sources = new SourceTable(reader, rules, time);
+        ForcedResync.apply(batch, sources, request.getIncarnation());
+        sources.writeTo(batch);
       }
     }
 
     private FeederSessions newSessions() {
-      return new FeederSessions(reader, rules, SourceGapLog.of(reader, rules, time), time);
-    }
-
-    private void removeFeeder(RemoveFeeder request) throws RefusedException {
-      if (!rules.acceptsFeederRemoval()) {
-        throw new RefusedException(
-            Refusal.Code.NOT_SUPPORTED,
-            "removing a feeder needs cluster level "
-                + LevelRules.firstLevelThat(LevelRules::acceptsFeederRemoval)
-                + "; run bindery upgrade finalize");
-      }
-      FeederSessions sessions = newSessions();
-      Source.Builder source = sessions.findSource(request.getSource());
-      Feeder.Builder feeder =
-          source == null ? null : FeederSessions.findFeeder(source, request.getFeeder());
-      if (source == null || feeder == null) {
-        throw new RefusedException(
-            Refusal.Code.NOT_FOUND,
-            "no feeder named %s in source %s (see bindery source list)"
-                .formatted(request.getFeeder(), request.getSource()));
-      }
-      sessions.remove(source, feeder.build());
-      sessions.writeTo(batch);
+      return new FeederSessions(reader, rules, time);
     }
 
     private void changeLink(Command command) throws RefusedException {

@@ -1,11 +1,9 @@
 package bindery.store.apply;
 
 import bindery.log.v1.Exchange;
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Job;
-import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
 import bindery.model.LeaseKey;
@@ -23,15 +21,13 @@ import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.Keys;
 import bindery.store.row.RowEncoder;
-import bindery.store.source.CoverageTracker;
-import bindery.store.source.FeederContext;
-import bindery.store.source.FeederSessions;
+import bindery.store.source.FeederRecord;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -67,8 +63,9 @@ public final class UnchangedDetector {
   private final RowReader reader;
   private final LevelRules rules;
   private final ClusterTime time;
-  private final Source source;
-  private final Feeder feeder;
+  private final SourceRecord source;
+  private final FeederRecord feeder;
+
   private final LinkResolver links;
   private final RowEncoder marked = new RowEncoder(64);
   private final Set<LinkHint> sampledHints = new HashSet<>();
@@ -77,19 +74,18 @@ public final class UnchangedDetector {
   private int samples;
   private boolean dependsOnHold;
 
-  private UnchangedDetector(
-      RowReader reader, LevelRules rules, ClusterTime time, Source source, Feeder feeder) {
+  private UnchangedDetector(RowReader reader, LevelRules rules, FeederRecord feeder) {
     this.reader = reader;
     this.rules = rules;
-    this.time = time;
-    this.source = source;
     this.feeder = feeder;
+    time = feeder.time();
+    source = feeder.source();
     holds = new SweepHolds(reader);
     hasHold =
-        holds.find(source.getId()).isPresent()
+        holds.find(source.id()).isPresent()
             && (rules.doubtsLeasesOnHold() || holds.isAnyMonitored());
-    links = new LinkResolver(reader.topology(), () -> FeederSessions.readSources(reader), rules);
-    links.registerSource(source.getId(), source.getName());
+    links = new LinkResolver(reader.topology(), () -> SourceTable.readStored(reader), rules);
+    links.registerSource(source.id(), source.name());
   }
 
   /**
@@ -99,34 +95,31 @@ public final class UnchangedDetector {
    */
   public static Optional<UnchangedDetector> open(
       RowReader reader, ClusterTime time, String sourceName, String feederName, long session) {
-    byte[] row = reader.get(ColumnFamily.SOURCE, Keys.source(sourceName));
     LevelRules rules = MetaRowCodec.readRules(reader);
-    if (row == null || !rules.storesMarks()) {
+    FeederRecord feeder = new SourceTable(reader, rules, time).findFeeder(sourceName, feederName);
+    if (feeder == null
+        || !rules.storesMarks()
+        || !feeder.hasSession(session)
+        || feeder.source().isNew()
+        || new PendingJobs(reader).find(job -> interferes(job, feeder.source())).isPresent()) {
       return Optional.empty();
     }
-    Source source = MetaRowCodec.parseSource(row);
-    if (FeederSessions.isNew(source)
-        || new PendingJobs(reader).find(job -> interferes(job, source)).isPresent()) {
-      return Optional.empty();
-    }
-    return source.getFeedersList().stream()
-        .filter(feeder -> feeder.getName().equals(feederName) && feeder.getSession() == session)
-        .findFirst()
-        .map(feeder -> new UnchangedDetector(reader, rules, time, source, feeder));
+
+    return Optional.of(new UnchangedDetector(reader, rules, feeder));
   }
 
-  private static boolean interferes(Job job, Source source) {
+  private static boolean interferes(Job job, SourceRecord source) {
     Sweep sweep = job.getSweep();
     return RehomingJobs.movesLeases(job)
         || (job.hasSweep()
-            && sweep.getSourceId() == source.getId()
+            && sweep.getSourceId() == source.id()
             && sweep.getPhase() != Sweep.Phase.HELD
             && !sweep.getIsEmpty());
   }
 
   /** Returns the sequence number of the feeder's last item that the snapshot contains. */
   public long lastSequence() {
-    return feeder.getLastSequence();
+    return feeder.lastSequence();
   }
 
   /**
@@ -137,20 +130,21 @@ public final class UnchangedDetector {
   public List<Item> replaceUnchanged(List<Item> items) {
     List<Item> result = new ArrayList<>(items);
     ExchangePrefetcher prefetcher =
-        new ExchangePrefetcher(items, source.getId(), rules.limits(), links);
+        new ExchangePrefetcher(items, source.id(), rules.limits(), links);
     // The items may begin a resync that the snapshot lacks, so their sync generation is unknown.
     // The highest one is the safe choice: an exchange that changes nothing with it changes nothing
     // with any lower one.
-    FeederState state = CoverageTracker.stateOf(feeder, rules);
+    FeederState state = feeder.origin(0).state();
     ItemOrigin origin =
         new ItemOrigin(
-            source.getId(),
+            source.id(),
             Long.MAX_VALUE,
-            feeder.getId(),
+            feeder.id(),
             0,
             new FeederState(
                 0, state.futureAfter(), 0, FeederState.NO_GAP, 0, false, state.reportsClock()));
-    FeederContext sender = FeederContext.forDryRun(source, feeder, time);
+
+    FeederRecord sender = feeder.copyForDryRun();
     int next = 0;
     while (next < items.size()) {
       Overlay overlay = new Overlay(reader, rules, time, holds, links);
@@ -178,7 +172,7 @@ public final class UnchangedDetector {
 
   private void mark(LeaseKey lease) {
     CompactLeaseList.append(marked, lease);
-    dependsOnHold |= hasHold && holds.mayBeOnHold(source.getId(), lease);
+    dependsOnHold |= hasHold && holds.mayBeOnHold(source.id(), lease);
   }
 
   // An exchange with a grant time or CLT in the future is never replaced. The rules treat such a
@@ -224,8 +218,8 @@ public final class UnchangedDetector {
     Unchanged.Builder unchanged =
         Unchanged.newBuilder()
             .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
-            .setSyncGeneration(source.getSyncGeneration())
-            .setSweepSteps(source.getSweepSteps());
+            .setSyncGeneration(source.generation())
+            .setSweepSteps(source.sweepSteps());
     if (stale != null) {
       unchanged.addAllStaleLeases(stale.getStaleLeasesList()).setNewerCltt(stale.getNewerCltt());
     }

@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.store.apply.job.JobCommandApplier;
@@ -9,14 +8,15 @@ import bindery.store.history.HistoryCoverage;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
 import bindery.store.model.LevelRules;
+import bindery.store.model.SourceMode;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.MetaKey;
 import bindery.store.source.CarriedIdTracker;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -56,10 +56,10 @@ record UpgradeApplier(
   private void recordGapsOfHolds(LevelRules rules) {
     SourceGapLog gaps = SourceGapLog.of(reader, rules, time);
     SweepHolds holds = new SweepHolds(reader);
-    for (Source source : FeederSessions.readSources(reader)) {
+    for (Source source : SourceTable.readStored(reader)) {
       if (holds.find(source.getId()).isPresent()) {
         source.getFeedersList().stream()
-            .filter(Feeder::hasCoverage)
+            .filter(SourceMode::isLive)
             .mapToLong(feeder -> feeder.getCoverage().getAccountedUntil())
             .min()
             .ifPresent(since -> gaps.addMissed(source, since));
@@ -70,7 +70,7 @@ record UpgradeApplier(
 
   // Earlier levels did not reset the markers of CarriedIdTracker when a source was removed.
   private void resetIdsOfRemovedSources() {
-    if (FeederSessions.readSources(reader).size()
+    if (SourceTable.readStored(reader).size()
         < MetaRowCodec.readNumber(reader, MetaKey.SOURCE_ID)) {
       CarriedIdTracker carried = new CarriedIdTracker(reader);
       carried.resetUnused(binding -> false);

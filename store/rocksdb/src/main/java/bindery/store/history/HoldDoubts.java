@@ -1,16 +1,15 @@
 package bindery.store.history;
 
-import bindery.log.v1.Feeder;
-import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
 import bindery.store.model.LevelRules;
+import bindery.store.model.SourceMode;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.SourceActivity;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -37,16 +36,6 @@ public final class HoldDoubts implements HistoryWriter.Holds {
     this.holds = holds;
     this.rules = rules;
     this.now = now;
-  }
-
-  /**
-   * Returns true if the job keeps a source's feeders from confirming, because the source may have
-   * ended leases that history does not doubt.
-   */
-  public static boolean blocksConfirmations(Job job, int source, LevelRules rules) {
-    return job.hasSweep()
-        && job.getSweep().getSourceId() == source
-        && !(rules.doubtsLeasesOnHold() && SweepHolds.isHold(job));
   }
 
   /** Returns when a sweep's resync omitted its leases. Both times are seconds since 1970. */
@@ -94,8 +83,8 @@ public final class HoldDoubts implements HistoryWriter.Holds {
   private boolean isFollowed(int source, LeaseRecord lease) {
     if (lastContactMillis == null) {
       lastContactMillis =
-          FeederSessions.readSources(reader).stream()
-              .filter(each -> each.getFeedersList().stream().anyMatch(Feeder::hasCoverage))
+          SourceTable.readStored(reader).stream()
+              .filter(SourceMode::hasLiveFeeder)
               .collect(Collectors.toMap(Source::getId, SourceActivity::lastContactMillis));
     }
     Long millis = lastContactMillis.get(source);

@@ -12,6 +12,7 @@ import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.history.LeaseTimeline.Unknown.Reason;
 import bindery.store.model.ServerClock;
+import bindery.store.model.SourceMode;
 import bindery.store.model.Topology;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.LeaseRecord;
@@ -134,7 +135,8 @@ final class SourceCoverage {
   boolean isReplaying(String source) {
     return feedersOf(source)
         .anyMatch(
-            feeder -> feeder.hasCoverage() && feeder.getSyncOpen() && feeder.getReplayBegan() != 0);
+            feeder ->
+                SourceMode.isLive(feeder) && feeder.getSyncOpen() && feeder.getReplayBegan() != 0);
   }
 
   private Stream<Feeder> feedersOf(String name) {
@@ -209,11 +211,11 @@ final class SourceCoverage {
 
   private void addOpenGaps(Source source, List<Unknown> unknown) {
     String name = source.getName();
-    if (source.getFeedersList().stream().noneMatch(Feeder::hasCoverage)) {
+    if (!SourceMode.hasLiveFeeder(source)) {
       unknown.add(untilNow(Reason.NO_LIVE_FEEDER, name, source.getUncoveredSince()));
     }
     for (Feeder feeder : source.getFeedersList()) {
-      if (feeder.hasCoverage()) {
+      if (SourceMode.isLive(feeder)) {
         FeederCoverage coverage = feeder.getCoverage();
         unknown.add(
             untilNow(openReason(source, coverage), name, coverage.getAccountedUntil())
@@ -292,8 +294,8 @@ final class SourceCoverage {
   private static long secondsBehind(Stream<Source> sources) {
     return sources
         .flatMap(source -> source.getFeedersList().stream())
-        .filter(Feeder::hasCoverage)
-        .mapToLong(feeder -> -ServerClock.secondsAhead(feeder))
+        .filter(SourceMode::isLive)
+        .mapToLong(feeder -> -ServerClock.secondsAhead(feeder.getClock()))
         .reduce(0, Math::max);
   }
 

@@ -6,7 +6,6 @@ import bindery.log.v1.Guest;
 import bindery.log.v1.GuestOrBuilder;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceOrBuilder;
-import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import java.util.List;
 import java.util.OptionalLong;
@@ -18,7 +17,8 @@ import java.util.zip.CRC32;
  * name in use by another, the <i>owner</i>.
  *
  * <p>Each guest lists the owner's clients that it has served since the owner's last grant, so that
- * its feeder can decide when to take over. Part of the replicated rules.
+ * its feeder can decide when to take over. Only {@code FeederRecord} calls the methods that change
+ * a guest. Part of the replicated rules.
  */
 public final class Guests {
   // Above the number that a takeover needs, and small, because each entry rewrites the row.
@@ -60,6 +60,15 @@ public final class Guests {
     return guest.getOwnerGrants() == grantsOf(source, guest.getOwner())
         ? guest.getMovedClientsCount()
         : 0;
+  }
+
+  public static void onArrived(Guest.Builder guest, String owner, ClusterTime time) {
+    guest.setOwner(owner).setSince(time.unixSeconds());
+  }
+
+  /** Notes whether the guest is replaying a journal, whose old rows show no moved client. */
+  public static void onReplay(Guest.Builder guest, boolean isReplaying) {
+    guest.setIsReplaying(isReplaying);
   }
 
   /**
@@ -114,17 +123,6 @@ public final class Guests {
         .distinct()
         .limit(CLIENTS_MAX)
         .toList();
-  }
-
-  /**
-   * Notes a live feeder's grant or renewal. The CLT is by its server's clock, in seconds since
-   * 2000.
-   */
-  public static void onOwnerGrant(Feeder.Builder owner, long cltt, ClusterTime time) {
-    long granted = DhcpTime.toUnixSeconds(cltt) - ServerClock.secondsAhead(owner);
-    owner
-        .setGrants(owner.getGrants() + 1)
-        .setLastGrant(Math.min(time.unixSeconds(), Math.max(owner.getLastGrant(), granted)));
   }
 
   private static long grantsOf(SourceOrBuilder source, String feeder) {

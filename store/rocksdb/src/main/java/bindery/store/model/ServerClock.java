@@ -1,9 +1,7 @@
 package bindery.store.model;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederClock;
 import bindery.log.v1.FeederClockOrBuilder;
-import bindery.log.v1.FeederOrBuilder;
 import bindery.model.DhcpTime;
 
 /**
@@ -12,7 +10,8 @@ import bindery.model.DhcpTime;
  * change within a minute.
  *
  * <p>The <i>offset</i> is the server's time minus cluster time. A <i>lead</i> is a positive offset.
- * A <i>step</i> is a sudden change of either clock, as when it is set.
+ * A <i>step</i> is a sudden change of either clock, as when it is set. A feeder without a clock
+ * reads as one whose offset is 0. Only {@code FeederRecord} calls the methods that change a clock.
  */
 public final class ServerClock {
   /**
@@ -33,41 +32,45 @@ public final class ServerClock {
   private ServerClock() {}
 
   /**
+   * Returns true if a reported clock, in milliseconds since 1970, is in the range of lease times.
+   */
+  public static boolean isUsable(long clockMillis) {
+    long seconds = DhcpTime.ofUnixMillis(clockMillis);
+    return seconds >= 0 && seconds < DhcpTime.INFINITY;
+  }
+
+  /**
    * Records the server's clock from a batch, in milliseconds since 1970.
    *
+   * @param isNew true if the feeder had no stored clock
    * @param stampMillis the entry's timestamp, which is the time of the members' clocks
    */
   public static void observe(
-      Feeder.Builder feeder,
+      FeederClock.Builder clock,
+      boolean isNew,
       long clockMillis,
       long stampMillis,
       ClusterTime time,
       LevelRules rules) {
     long sample = clockMillis - time.unixMillis();
-    boolean isNew = !feeder.hasClock();
-    FeederClock.Builder clock = feeder.getClockBuilder();
+
     if (!rules.followsServerClock()) {
       addSample(clock, sample, time, isNew || sample < clock.getCurrent() - 2 * WINDOW_MILLIS);
       return;
     }
-    long seconds = DhcpTime.ofUnixMillis(clockMillis);
-    if (seconds < 0 || seconds >= DhcpTime.INFINITY) {
-      // The reported clock is outside the range of lease times, so it cannot be used.
-      feeder.clearClock();
-      return;
-    }
+
     boolean isStep = Math.abs(sample - millisAhead(clock)) > ClusterTime.STEP_MILLIS;
     if (isNew) {
       clock.setUsual(sample);
     }
     if (rules.recordsClockConfirmations()
-        && (unconfirmedStepSeconds(feeder, 0) > 0 || hasLostLargeLead(feeder, time.unixMillis()))) {
+        && (unconfirmedStepSeconds(clock, 0) > 0 || hasLostLargeLead(clock, time.unixMillis()))) {
       clock.setSteppedMillis(time.unixMillis());
     }
     if (isStep) {
       clock.clearHasCltAhead().setSteppedMillis(time.unixMillis());
     }
-    clock.setAheadSinceLevel6(isFromLevel6(clock) && secondsAhead(feeder) > 0 && !isStep);
+    clock.setAheadSinceLevel6(isFromLevel6(clock) && secondsAhead(clock) > 0 && !isStep);
     clock.clearUnconfirmedStep().setSampledMillis(time.unixMillis());
     if (rules.timesLeadsByMembersClocks()) {
       clock.clearOverdue().setMembersBehindMillis(time.millisSince(stampMillis));
@@ -76,10 +79,10 @@ public final class ServerClock {
   }
 
   /** Records the CLT of an exchange that is this far ahead of cluster time. */
-  public static void observeCltAhead(Feeder.Builder feeder, long seconds) {
-    long ahead = secondsAhead(feeder);
-    if (ahead > 0 && 2 * seconds > ahead && !isFromLevel6(feeder.getClockOrBuilder())) {
-      feeder.getClockBuilder().setHasCltAhead(true);
+  public static void observeCltAhead(FeederClock.Builder clock, long seconds) {
+    long ahead = secondsAhead(clock);
+    if (ahead > 0 && 2 * seconds > ahead && !isFromLevel6(clock)) {
+      clock.setHasCltAhead(true);
     }
   }
 
@@ -98,6 +101,11 @@ public final class ServerClock {
         .setSampledMillis(Math.min(clock.getSampledMillis(), now))
         .setSteppedMillis(Math.min(clock.getSteppedMillis(), now))
         .setWindowStartMillis(Math.min(clock.getWindowStartMillis(), now));
+  }
+
+  /** Clears what steps of cluster time record, because it changes while the content does not. */
+  public static void clearUnhashedFields(FeederClock.Builder clock) {
+    clock.clearUnconfirmedStep().clearUsual().clearOverdue();
   }
 
   private static void addSample(
@@ -122,15 +130,15 @@ public final class ServerClock {
    * Returns the offset by which leases expire while the feeder reports it. The feeder may run on
    * another host, so a lead counts only once a lease's CLT has shown it too.
    */
-  public static long credibleSecondsAhead(FeederOrBuilder feeder) {
-    long reported = secondsAhead(feeder);
-    boolean isCredible = reported < 0 || feeder.getClockOrBuilder().getHasCltAhead();
+  public static long credibleSecondsAhead(FeederClockOrBuilder clock) {
+    long reported = secondsAhead(clock);
+    boolean isCredible = reported < 0 || clock.getHasCltAhead();
     return isCredible && Math.abs(reported) >= CREDIBLE_SECONDS_MIN ? reported : 0;
   }
 
   /** Returns the sum of the steps of cluster time since the last report; 0 if they cancel out. */
-  public static long unconfirmedStepSeconds(FeederOrBuilder feeder, long unloggedStepMillis) {
-    long step = (feeder.getClockOrBuilder().getUnconfirmedStep() + unloggedStepMillis) / 1_000;
+  public static long unconfirmedStepSeconds(FeederClockOrBuilder clock, long unloggedStepMillis) {
+    long step = (clock.getUnconfirmedStep() + unloggedStepMillis) / 1_000;
     return Math.abs(step) < STEP_SECONDS ? 0 : step;
   }
 
@@ -139,51 +147,48 @@ public final class ServerClock {
    * has been corrected, and that the server's clock did not follow any forward step of cluster time
    * since the last report.
    */
-  public static long slowestSecondsAhead(FeederOrBuilder feeder, long unloggedStepMillis) {
-    return Math.min(0, credibleSecondsAhead(feeder))
-        - Math.max(0, unconfirmedStepSeconds(feeder, unloggedStepMillis));
+  public static long slowestSecondsAhead(FeederClockOrBuilder clock, long unloggedStepMillis) {
+    return Math.min(0, credibleSecondsAhead(clock))
+        - Math.max(0, unconfirmedStepSeconds(clock, unloggedStepMillis));
   }
 
   /** Returns true if the last report is too old for a lead to count. */
-  public static boolean isOverdue(FeederOrBuilder feeder, long nowMillis) {
-    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
+  public static boolean isOverdue(FeederClockOrBuilder clock, long nowMillis) {
     return clock.getOverdue() || nowMillis - clock.getSampledMillis() > REPORT_TIMEOUT_MILLIS;
   }
 
   /** Marks a lead whose report is overdue by the members' clocks. Returns true if that is new. */
-  public static boolean markIfOverdue(Feeder.Builder feeder, long stampMillis) {
-    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
+  public static boolean markIfOverdue(FeederClock.Builder clock, long stampMillis) {
     long age = stampMillis - (clock.getSampledMillis() - clock.getMembersBehindMillis());
     if (clock.getOverdue()
-        || credibleSecondsAhead(feeder) <= 0
+        || credibleSecondsAhead(clock) <= 0
         || Math.abs(age) <= REPORT_TIMEOUT_MILLIS) {
       return false;
     }
-    feeder.getClockBuilder().setOverdue(true);
+    clock.setOverdue(true);
     return true;
   }
 
-  private static boolean hasLostLargeLead(FeederOrBuilder feeder, long nowMillis) {
-    return credibleSecondsAhead(feeder) >= STEP_SECONDS && isOverdue(feeder, nowMillis);
+  private static boolean hasLostLargeLead(FeederClockOrBuilder clock, long nowMillis) {
+    return credibleSecondsAhead(clock) >= STEP_SECONDS && isOverdue(clock, nowMillis);
   }
 
   /**
    * Returns the cluster time at which the lifetimes in answers last changed by a step, in
    * milliseconds since 1970; 0 if never. For an unconfirmed step, this is the earliest such time.
    */
-  public static long lastStepMillis(FeederOrBuilder feeder, long nowMillis) {
-    FeederClockOrBuilder clock = feeder.getClockOrBuilder();
-    if (unconfirmedStepSeconds(feeder, 0) > 0) {
+  public static long lastStepMillis(FeederClockOrBuilder clock, long nowMillis) {
+    if (unconfirmedStepSeconds(clock, 0) > 0) {
       return clock.getSampledMillis() + clock.getUnconfirmedStep();
     }
-    return hasLostLargeLead(feeder, nowMillis)
+    return hasLostLargeLead(clock, nowMillis)
         ? clock.getSampledMillis() + REPORT_TIMEOUT_MILLIS
         : clock.getSteppedMillis();
   }
 
   /** Returns the offset in seconds; negative if the server is behind. */
-  public static long secondsAhead(FeederOrBuilder feeder) {
-    long millis = millisAhead(feeder.getClockOrBuilder());
+  public static long secondsAhead(FeederClockOrBuilder clock) {
+    long millis = millisAhead(clock);
     return Math.abs(millis) < OFFSET_MILLIS_MIN ? 0 : Math.floorDiv(millis + 500, 1_000);
   }
 }

@@ -101,7 +101,7 @@ public final class AnswerClocks {
       for (Feeder feeder : source.getFeedersList()) {
         if (feeder.hasClock()) {
           ofFeeders.add(read(source, feeder, reported.unloggedStepMillis(), nowMillis, lastRewind));
-          stepped = Math.max(stepped, ServerClock.lastStepMillis(feeder, nowMillis));
+          stepped = Math.max(stepped, ServerClock.lastStepMillis(feeder.getClock(), nowMillis));
         }
       }
       if (ofFeeders.isEmpty()) {
@@ -125,10 +125,10 @@ public final class AnswerClocks {
       long unloggedStepMillis,
       long nowMillis,
       LongSupplier lastRewind) {
-    long ahead = ServerClock.credibleSecondsAhead(feeder);
-    long step = ServerClock.unconfirmedStepSeconds(feeder, unloggedStepMillis);
+    long ahead = ServerClock.credibleSecondsAhead(feeder.getClock());
+    long step = ServerClock.unconfirmedStepSeconds(feeder.getClock(), unloggedStepMillis);
     long sampled = feeder.getClock().getSampledMillis();
-    if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder, nowMillis))) {
+    if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder.getClock(), nowMillis))) {
       return new Reading(ahead, Long.MAX_VALUE, sampled);
     }
     // No lease was granted after the last item of the source or its guests. But setting cluster
@@ -142,7 +142,7 @@ public final class AnswerClocks {
                     DhcpTime.ofUnixSeconds(source.getLastGuestExchange()))
                 + Math.max(0, step);
     return new Reading(
-        ServerClock.slowestSecondsAhead(feeder, unloggedStepMillis),
+        ServerClock.slowestSecondsAhead(feeder.getClock(), unloggedStepMillis),
         Math.min(lastItem, DhcpTime.ofUnixMillis(nowMillis)),
         sampled);
   }

@@ -101,12 +101,12 @@ public final class SourceClocks {
   }
 
   private static Offset offsetOf(Feeder feeder, long unloggedStep) {
-    long ahead = ServerClock.credibleSecondsAhead(feeder);
-    long withoutStep = ahead - ServerClock.unconfirmedStepSeconds(feeder, unloggedStep);
+    long ahead = ServerClock.credibleSecondsAhead(feeder.getClock());
+    long withoutStep = ahead - ServerClock.unconfirmedStepSeconds(feeder.getClock(), unloggedStep);
     return new Offset(
         Math.min(ahead, withoutStep),
         Math.max(ahead, withoutStep),
-        ServerClock.slowestSecondsAhead(feeder, unloggedStep));
+        ServerClock.slowestSecondsAhead(feeder.getClock(), unloggedStep));
   }
 
   private Offset offsetOf(LeaseRecord lease) {

@@ -1,6 +1,7 @@
 package bindery.store.source;
 
 import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap;
@@ -24,7 +25,7 @@ final class Level5GapLog extends SourceGapLog {
   }
 
   @Override
-  public void beforeItem(Source.Builder source, Feeder.Builder feeder, Item item) {
+  void beforeItem(SourceOrBuilder source, FeederOrBuilder feeder, Item item) {
     if (!isEnabled) {
       return;
     }
@@ -34,14 +35,12 @@ final class Level5GapLog extends SourceGapLog {
       // The feeder could not resume, so it sends only the leases that exist now.
       add(source, Reason.MISSED, ClusterTime.ofLastItem(source).unixSeconds(), now);
     }
-    super.beforeItem(source, feeder, item);
   }
 
   @Override
-  public void onFed(Source.Builder source) {
-    if (isEnabled && !source.getFed()) {
+  void beforeFed(SourceOrBuilder source) {
+    if (isEnabled) {
       add(source, Reason.NOT_FED, source.getRestoredUntil(), now);
-      source.clearRestoredUntil();
     }
   }
 

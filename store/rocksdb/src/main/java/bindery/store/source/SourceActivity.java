@@ -45,9 +45,7 @@ public record SourceActivity(long followedFrom, long lastContact, long removedAt
           .filter(time -> time != 0)
           .forEach(followed);
     }
-    boolean isFollowed =
-        SourceMode.isLongRunning(source)
-            || source.getFeedersList().stream().anyMatch(Feeder::hasCoverage);
+    boolean isFollowed = SourceMode.isLongRunning(source) || SourceMode.hasLiveFeeder(source);
     return new SourceActivity(
         isFollowed ? earliest(followed) : Long.MAX_VALUE,
         DhcpTime.ofUnixMillis(lastContactMillis(source)),

@@ -1,7 +1,6 @@
 package bindery.store.source;
 
-import bindery.log.v1.Alive;
-import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
@@ -12,6 +11,7 @@ import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
+import bindery.store.model.SourceMode;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -22,8 +22,8 @@ import java.util.List;
 
 /**
  * Records the times in which a source's server may have changed leases that the history lacks, so
- * that a lookup can report them instead of "nobody". {@link CoverageTracker} supplies them, and
- * {@link SourceCoverage} reads them.
+ * that a lookup can report them instead of "nobody". {@link FeederRecord} supplies most, and {@code
+ * SourceCoverage} reads them.
  *
  * <p>An open gap follows from the source's row. It moves to one row of {@code meta} when it closes.
  * Above {@value #GAPS_MAX} gaps, the nearest two of a source are joined, which only makes lookups
@@ -51,62 +51,46 @@ public sealed class SourceGapLog permits Level5GapLog {
         : new Level5GapLog(reader, rules, time);
   }
 
-  /** Opens and closes the gaps that a new item affects. Call it before the item is applied. */
-  public void beforeItem(Source.Builder source, Feeder.Builder feeder, Item item) {
-    if (item.hasAlive()) {
-      onHeartbeat(source, feeder, item.getAlive());
-    } else if (item.hasEndSync() && !item.getEndSync().getIncomplete() && feeder.getSyncOpen()) {
-      // Close the open gaps of silent feeders, which may never do so themselves. This complete
-      // resync has brought the source up to date.
-      for (Feeder.Builder other : source.getFeedersBuilderList()) {
-        if (StoreSettings.isSilentSince(ClusterTime.ofLastItem(other), settings, time)) {
-          closeReported(source, other);
-        }
-      }
-    }
-  }
+  /** Notes an item before it is applied. Only level 5 derives gaps from that. */
+  void beforeItem(SourceOrBuilder source, FeederOrBuilder feeder, Item item) {}
 
-  private void onHeartbeat(Source.Builder source, Feeder.Builder feeder, Alive heartbeat) {
-    if (heartbeat.getMissingSince() == 0 && !heartbeat.getUnreported()) {
-      closeReported(source, feeder);
-      return;
-    }
-    long reported = heartbeat.getMissingSince();
-    long since = reported <= 0 ? now : Math.min(now, reported);
-    if (feeder.getMissingSince() == 0 || since < feeder.getMissingSince()) {
-      feeder.setMissingSince(since);
-    }
-  }
+  /** Notes that a source is about to become complete. Only level 5 derives a gap from that. */
+  void beforeFed(SourceOrBuilder source) {}
 
-  private void closeReported(Source.Builder source, Feeder.Builder feeder) {
+  /** Closes the open gaps of a feeder that is being removed. */
+  void onFeederRemoved(SourceOrBuilder source, FeederOrBuilder feeder) {
+    if (SourceMode.isLive(feeder)) {
+      addUncovered(source, feeder.getCoverageOrBuilder().getAccountedUntil(), now);
+    }
     if (feeder.getMissingSince() != 0) {
-      closed.add(gap(source, Reason.MISSED, feeder.getMissingSince()));
-      feeder.clearMissingSince();
+      addMissed(source, feeder.getMissingSince());
     }
   }
 
-  /** Notes a complete resync. Call it before the source is marked fed. */
-  public void onFed(Source.Builder source) {
-    if (!source.getFed()) {
-      source.clearRestoredUntil();
-    }
-  }
-
-  /** Closes all gaps of a source that is being removed. */
+  /** Closes all gaps of a source that is being removed, and records its removal. */
   public void onRemoved(Source source) {
-    new CoverageTracker(this, time).onSourceRemoved(source);
+    if (!SourceMode.hasLiveFeeder(source)) {
+      addUncovered(source, source.getUncoveredSince(), now);
+    }
+    source.getFeedersList().forEach(feeder -> onFeederRemoved(source, feeder));
+    addRemoval(source);
   }
 
   /** Makes the history of all the source's leases unknown from that time until now. */
-  public void addMissed(Source source, long since) {
+  public void addMissed(SourceOrBuilder source, long since) {
     add(source, Reason.MISSED, since, now);
+  }
+
+  /** Adds a time that no feeder has confirmed. It begins at 0 if none had confirmed before. */
+  void addUncovered(SourceOrBuilder source, long since, long until) {
+    add(source, since == 0 ? Reason.NOT_FED : Reason.MISSED, since, until);
   }
 
   void add(SourceOrBuilder source, Reason reason, long since, long until) {
     closed.add(gap(source, reason, since).toBuilder().setUntil(until).build());
   }
 
-  void addRemoval(Source source) {
+  private void addRemoval(Source source) {
     SourceGap.Builder removal =
         gap(source, Reason.REMOVED, now).toBuilder().setSourceId(source.getId());
     if (MetaRowCodec.readRules(reader).recordsLastContactAtRemoval()) {
@@ -135,12 +119,6 @@ public sealed class SourceGapLog permits Level5GapLog {
         .setSince(since)
         .setUntil(now)
         .build();
-  }
-
-  /** Writes a gap for the times that the cluster repeats after its time was set back. */
-  public void addRepeated(List<Source.Builder> sources, ClusterTime until, RowBatch batch) {
-    sources.forEach(source -> add(source, Reason.MISSED, now, until.unixSeconds()));
-    writeTo(batch);
   }
 
   /** Moves every time after this one back to it. */

@@ -1,9 +1,9 @@
 package bindery.store.source;
 
-import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Sweep;
 import bindery.model.LeaseKey;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
@@ -36,6 +36,16 @@ public final class SweepHolds {
     return job.getSweep().getPhase() == Sweep.Phase.HELD;
   }
 
+  /**
+   * Returns true if the job keeps a source's feeders from confirming, because the source may have
+   * ended leases that history does not doubt.
+   */
+  public static boolean blocksConfirmations(Job job, int source, LevelRules rules) {
+    return job.hasSweep()
+        && job.getSweep().getSourceId() == source
+        && !(rules.doubtsLeasesOnHold() && isHold(job));
+  }
+
   /** Returns the source's sweep that is on hold. */
   public Optional<Job> find(int source) {
     return jobs.find(job -> isHold(job) && job.getSweep().getSourceId() == source);
@@ -49,11 +59,12 @@ public final class SweepHolds {
    * Returns true if the lease was written before a takeover whose hold does not exist yet, because
    * this feeder's resync or the sweep's count is still running.
    */
-  public boolean precedesTakeover(int source, FeederOrBuilder feeder, LeaseRecord lease) {
+  public boolean precedesTakeover(FeederRecord feeder, LeaseRecord lease) {
+    int source = feeder.source().id();
     long generation =
         jobs.find(job -> isCountingAfterTakeover(job) && job.getSweep().getSourceId() == source)
             .map(job -> job.getSweep().getGeneration())
-            .orElse(feeder.getTakeoverGeneration());
+            .orElse(feeder.takeoverGeneration());
     return generation != 0
         && lease.sources().stream()
             .anyMatch(each -> each.id() == source && each.generation() < generation);

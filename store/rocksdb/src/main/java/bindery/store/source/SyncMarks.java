@@ -3,6 +3,7 @@ package bindery.store.source;
 import bindery.log.v1.SourceOrBuilder;
 import bindery.model.LeaseKey;
 import bindery.store.model.ItemOrigin;
+import bindery.store.model.SourceMode;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
@@ -34,7 +35,7 @@ public final class SyncMarks {
 
   /** Returns true if a pending or future sweep may read the marks that the source has now. */
   public static boolean areNeeded(SourceOrBuilder source, PendingJobs jobs) {
-    return FeederSessions.hasOpenSync(source)
+    return SourceMode.isResyncing(source)
         || jobs.find(job -> job.hasSweep() && job.getSweep().getSourceId() == source.getId())
             .isPresent();
   }

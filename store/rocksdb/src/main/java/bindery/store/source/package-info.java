@@ -1,6 +1,7 @@
 /**
- * The state of sources and their feeders while one log entry is applied: sessions, lease counts,
- * resync marks and pending jobs.
+ * The state of sources and their feeders: sessions, resyncs, confirmations and gaps, and the sweeps
+ * that resyncs start. Start with {@code SourceRecord} and {@code FeederRecord}. Every change of a
+ * source's row is one of their events.
  */
 @NullMarked
 package bindery.store.source;

@@ -1,7 +1,6 @@
 package bindery.store.tool;
 
 import bindery.base.Sha256;
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
@@ -25,6 +24,7 @@ import bindery.store.row.RowEncoder;
 import bindery.store.row.Tombstone;
 import bindery.store.source.LeaseCounts;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceRecord;
 import java.security.MessageDigest;
 import java.util.List;
 
@@ -98,12 +98,7 @@ final class ContentHasher {
   }
 
   void add(Source source) {
-    Source.Builder content = source.toBuilder();
-    content.getFeedersBuilderList().stream()
-        .filter(Feeder.Builder::hasClock)
-        .forEach(
-            feeder -> feeder.getClockBuilder().clearUnconfirmedStep().clearUsual().clearOverdue());
-    out.u8(SOURCE).lengthPrefixed(content.build().toByteArray());
+    out.u8(SOURCE).lengthPrefixed(SourceRecord.contentForHash(source).toByteArray());
     updateDigest();
   }
 

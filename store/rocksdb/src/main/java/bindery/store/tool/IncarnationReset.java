@@ -1,7 +1,6 @@
 package bindery.store.tool;
 
 import bindery.log.v1.Identity;
-import bindery.log.v1.Source;
 import bindery.model.Bytes;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.AppliedIndex;
@@ -14,7 +13,8 @@ import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.MetaKey;
-import bindery.store.source.FeederSessions;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 
@@ -61,14 +61,10 @@ public final class IncarnationReset {
             .build();
     batch.put(MetaKey.IDENTITY, identity);
     LevelRules rules = MetaRowCodec.readRules(store);
-    for (Source source : FeederSessions.readSources(store)) {
-      Source.Builder incomplete =
-          source.toBuilder().setPartlyFed(source.getFed() || source.getPartlyFed()).setFed(false);
-      if (source.getFed() && rules.recordsSourceGaps()) {
-        incomplete.setRestoredUntil(ClusterTime.ofLastItem(source).unixSeconds());
-      }
-      FeederSessions.write(batch, incomplete);
-    }
+    ClusterTime time = new ClusterTime(MetaRowCodec.readNumber(store, MetaKey.CLUSTER_TIME));
+    SourceTable sources = new SourceTable(store, rules, time);
+    sources.all().forEach(SourceRecord::restore);
+    sources.writeTo(batch);
     batch.delete(MetaKey.PART); // the new log does not have that entry
     if (rules.storesHistory()) {
       HistoryCoverage.openGap(store, batch);

@@ -39,6 +39,7 @@ final class ApplyPropertiesTest {
     RandomLog log = new RandomLog(seed);
     AcceptedLeases accepted = new AcceptedLeases();
     LinkCompleteness links = new LinkCompleteness();
+    SourceInvariants sources = new SourceInvariants();
     Bytes hash = Bytes.EMPTY;
     Path checkpoint = directory.resolve("checkpoint");
     // A second store costs as much as all other checks, so every fourth log is replayed.
@@ -51,6 +52,7 @@ final class ApplyPropertiesTest {
             StoreVerifier.Report report = StoreVerifier.verify(view);
             assertThat(report.errors()).as("the verifier's findings").isEmpty();
             hash = report.contentHash();
+            sources.check(view.sources());
             checkReads(entry, view, accepted, log);
             // With the small size limits, a lease does not move if its new binding is full.
             if (!log.splitsEntries()) {

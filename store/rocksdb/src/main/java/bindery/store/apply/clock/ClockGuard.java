@@ -3,24 +3,20 @@ package bindery.store.apply.clock;
 import bindery.log.v1.ClockJump;
 import bindery.log.v1.ClockJump.Verdict;
 import bindery.log.v1.Command;
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Group;
-import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
-import bindery.store.model.ServerClock;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.MetaKey;
 import bindery.store.row.SourceClocks;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.ForcedResync;
-import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
@@ -51,7 +47,7 @@ public final class ClockGuard {
 
   public static SourceClocks sourceClocks(RowReader reader, LevelRules rules) {
     return rules.followsServerClock()
-        ? new SourceClocks(FeederSessions.readSources(reader), lastJump(reader), 0)
+        ? new SourceClocks(SourceTable.readStored(reader), lastJump(reader), 0)
         : SourceClocks.NONE;
   }
 
@@ -84,7 +80,7 @@ public final class ClockGuard {
       Command command,
       Runnable writeBatch) {
     if (rules.rewindsClusterTime() && !rules.followsServerClock()) {
-      return level6.advance(reader, batch, index, command, writeBatch);
+      return level6.advance(reader, rules, batch, index, command, writeBatch);
     }
     long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
     long stamp = command.getProposedAtMillis();
@@ -101,7 +97,7 @@ public final class ClockGuard {
     }
     if (rules.timesLeadsByMembersClocks()
         && before - stamp > ClusterTime.STEP_MILLIS
-        && markOverdueLeads(reader, batch, stamp)) {
+        && markOverdueLeads(new SourceTable(reader, rules, new ClusterTime(now)), batch, stamp)) {
       writeBatch.run();
     }
     if (jump.getHoldMillis() > 0) {
@@ -120,16 +116,13 @@ public final class ClockGuard {
    * entry's timestamp. Readers cannot detect this themselves while the members' clocks are behind
    * cluster time, because cluster time does not advance then. Returns true if a source has changed.
    */
-  private static boolean markOverdueLeads(RowReader reader, RowBatch batch, long stamp) {
+  private static boolean markOverdueLeads(SourceTable sources, RowBatch batch, long stamp) {
     boolean hasChanged = false;
-    for (Source stored : FeederSessions.readSources(reader)) {
-      Source.Builder source = stored.toBuilder();
-      for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
-        if (ServerClock.markIfOverdue(feeder, stamp)) {
-          FeederSessions.write(batch, source);
-          hasChanged = true;
-        }
-      }
+    for (SourceRecord source : sources.all()) {
+      hasChanged |= source.markOverdueLeads(stamp);
+    }
+    if (hasChanged) {
+      sources.writeTo(batch);
     }
     return hasChanged;
   }
@@ -164,15 +157,10 @@ public final class ClockGuard {
       ClusterTime time) {
     long now = time.unixMillis();
     ClockJump jump = lastJump(reader);
-    List<Source.Builder> sources =
-        FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
-    sources.stream()
-        .flatMap(source -> source.getFeedersBuilderList().stream())
-        .filter(Feeder.Builder::hasClock)
-        .forEach(
-            feeder ->
-                ServerClock.onClusterStep(
-                    feeder.getClockBuilder(), now - before, time, jump.getHoldMillis() == 0));
+    SourceTable sources = new SourceTable(reader, rules, time);
+    sources
+        .all()
+        .forEach(source -> source.stepClusterTime(now - before, jump.getHoldMillis() == 0));
     if (now - before > jumpMillis) {
       putJump(batch, extend(jump, before, now));
     } else if (now < before) {
@@ -184,13 +172,13 @@ public final class ClockGuard {
           time,
           isUndo ? new ClusterTime(Math.min(jump.getFromMillis(), now)) : time);
       if (!isUndo && before - now <= HOLD_MILLIS) {
-        SourceGapLog.of(reader, rules, time).addRepeated(sources, new ClusterTime(before), batch);
+        sources.all().forEach(source -> source.repeatTimeUntil(new ClusterTime(before)));
       }
       long purgedUntil =
           withoutJump(reader, new ClusterTime(before)).second()
               - StoreSettings.retainEndedSeconds(StoreSettings.read(reader));
       if (purgedUntil > time.second()) {
-        ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, now), time);
+        ForcedResync.apply(batch, sources, ForcedResync.incarnationOf(index, now));
       }
       long remaining = jump.getAheadMillis() - (before - now);
       putJump(
@@ -199,7 +187,7 @@ public final class ClockGuard {
               ? jump.toBuilder().setAheadMillis(remaining)
               : ClockJump.newBuilder());
     }
-    sources.forEach(source -> FeederSessions.write(batch, source));
+    sources.writeTo(batch);
     batch.put(MetaKey.CLUSTER_TIME, now);
   }
 

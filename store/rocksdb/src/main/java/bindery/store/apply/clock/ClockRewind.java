@@ -1,13 +1,12 @@
 package bindery.store.apply.clock;
 
-import bindery.log.v1.Feeder;
-import bindery.log.v1.Source;
 import bindery.store.history.HistoryCoverage;
 import bindery.store.model.ClusterTime;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.source.SourceGapLog;
-import java.util.List;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 
 /**
  * Removes future times from the sources and the history's bounds when cluster time is set back.
@@ -24,25 +23,10 @@ final class ClockRewind {
   static void apply(
       RowReader reader,
       RowBatch batch,
-      List<Source.Builder> sources,
+      SourceTable sources,
       ClusterTime now,
       ClusterTime wrongFrom) {
-    long millis = now.unixMillis();
-    long seconds = now.unixSeconds();
-    for (Source.Builder source : sources) {
-      source
-          .setLastItemMillis(Math.min(source.getLastItemMillis(), millis))
-          .setUncoveredSince(Math.min(source.getUncoveredSince(), seconds));
-      for (Feeder.Builder feeder : source.getFeedersBuilderList()) {
-        feeder
-            .setLastItemMillis(Math.min(feeder.getLastItemMillis(), millis))
-            .setMissingSince(Math.min(feeder.getMissingSince(), seconds))
-            .setReplayBegan(Math.min(feeder.getReplayBegan(), seconds));
-        if (feeder.getCoverage().getAccountedUntil() > seconds) {
-          feeder.getCoverageBuilder().setAccountedUntil(seconds);
-        }
-      }
-    }
+    sources.all().forEach(SourceRecord::rewind);
     SourceGapLog.rewind(reader, batch, now);
     HistoryCoverage.rewind(reader, batch, wrongFrom.second(), now.second());
   }

@@ -8,17 +8,16 @@ import static bindery.store.apply.clock.ClockGuard.lastJump;
 import bindery.log.v1.ClockJump;
 import bindery.log.v1.ClockJump.Verdict;
 import bindery.log.v1.Command;
-import bindery.log.v1.Feeder;
-import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.MetaKey;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.ForcedResync;
+import bindery.store.source.SourceRecord;
+import bindery.store.source.SourceTable;
 import java.time.Duration;
-import java.util.List;
 
 /**
  * Derives each entry's cluster time at level 6. These rules are frozen; {@link ClockGuard} has the
@@ -35,15 +34,19 @@ final class Level6ClockRule {
   }
 
   ClusterTime advance(
-      RowReader reader, RowBatch batch, long index, Command command, Runnable writeBatch) {
+      RowReader reader,
+      LevelRules rules,
+      RowBatch batch,
+      long index,
+      Command command,
+      Runnable writeBatch) {
     long before = MetaRowCodec.readNumber(reader, MetaKey.CLUSTER_TIME);
     long stamp = command.getProposedAtMillis();
     ClockJump jump = lastJump(reader);
     if (stamp < before - jumpMillis && shouldRewind(jump, before, command)) {
       ClusterTime time = new ClusterTime(stamp);
-      List<Source.Builder> sources =
-          FeederSessions.readSources(reader).stream().map(Source::toBuilder).toList();
-      sources.forEach(source -> source.getFeedersBuilderList().forEach(Feeder.Builder::clearClock));
+      SourceTable sources = new SourceTable(reader, rules, time);
+      sources.all().forEach(SourceRecord::forgetClocks);
       ClockRewind.apply(
           reader,
           batch,
@@ -52,9 +55,9 @@ final class Level6ClockRule {
           isExplained(jump, stamp) ? new ClusterTime(Math.min(jump.getFromMillis(), stamp)) : time);
       if (jump.getHoldMillis() == 0
           || !isExplained(jump, stamp)) { // the purge may have deleted live leases
-        ForcedResync.apply(reader, batch, sources, ForcedResync.incarnationOf(index, stamp), time);
+        ForcedResync.apply(batch, sources, ForcedResync.incarnationOf(index, stamp));
       }
-      sources.forEach(source -> FeederSessions.write(batch, source));
+      sources.writeTo(batch);
       batch.delete(MetaKey.CLOCK_JUMP);
       batch.put(MetaKey.CLUSTER_TIME, stamp);
       writeBatch.run();

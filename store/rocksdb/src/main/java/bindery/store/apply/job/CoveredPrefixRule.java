@@ -1,12 +1,10 @@
 package bindery.store.apply.job;
 
-import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.LeaseRange;
 import bindery.store.apply.lease.Overlay;
-import bindery.store.model.Guests;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
@@ -15,6 +13,7 @@ import bindery.store.row.Keys;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
+import bindery.store.source.SourceRecord;
 import bindery.store.source.SweepHolds;
 import org.jspecify.annotations.Nullable;
 
@@ -54,14 +53,14 @@ public final class CoveredPrefixRule {
   }
 
   /** Applies the rule to every prefix that lies inside one granted since the last call. */
-  public void endInsideNewGrants(SourceOrBuilder source) {
+  public void endInsideNewGrants(SourceRecord source) {
     for (LeaseKey granted : overlay.takeGrantsBesideGuest()) {
       var unused =
           visitInside(
               granted,
               (binding, lease) ->
-                  lease.onlySource() == source.getId()
-                          && Guests.contains(source, lease.feeder())
+                  lease.onlySource() == source.id()
+                          && source.hasGuest(lease.feeder())
                           && isLiveForOtherClient(granted, binding)
                       ? end(binding, lease)
                       : 0);

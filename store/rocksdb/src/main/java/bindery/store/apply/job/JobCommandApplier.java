@@ -20,8 +20,8 @@ import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.source.CarriedIdTracker;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import bindery.store.source.SyncMarks;
 import java.util.List;
@@ -61,7 +61,7 @@ public final class JobCommandApplier {
     jobs = new PendingJobs(reader);
     this.topology = topology;
     this.time = time;
-    List<Source> sources = FeederSessions.readSources(reader);
+    List<Source> sources = SourceTable.readStored(reader);
     LinkResolver links = new LinkResolver(topology, () -> sources, rules);
     overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)), links);
     stepRunner =

@@ -8,17 +8,19 @@ import bindery.log.v1.Sweep;
 import bindery.log.v1.SweepOrBuilder;
 import bindery.model.LeaseKey;
 import bindery.store.apply.lease.Overlay;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.Guests;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
-import bindery.store.source.FeederSessions;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceTable;
 import bindery.store.source.SyncMarks;
 import com.google.protobuf.ByteString;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -238,8 +240,9 @@ final class SweepRunner {
   void writeTo(RowBatch batch) {
     marks.writeTo(batch);
     if (sweptSource != null) {
-      FeederSessions.write(
-          batch, sweptSource.toBuilder().setSweepSteps(sweptSource.getSweepSteps() + 1));
+      SourceTable table = new SourceTable(reader, overlay.rules(), ClusterTime.ofSecond(now));
+      Objects.requireNonNull(table.find(sweptSource.getName())).countSweepStep();
+      table.writeTo(batch);
     }
   }
 }

@@ -9,7 +9,7 @@ import bindery.store.model.LevelRules;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param now cluster time, in seconds since 2000
  */
 record ConflictResolver(
-    long cltt, boolean copy, ItemOrigin origin, FeederContext sender, long now, LevelRules rules) {
+    long cltt, boolean copy, ItemOrigin origin, FeederRecord sender, long now, LevelRules rules) {
   private static final long SAME_SECOND_SLACK = 2;
 
   /** Also true if the stored CLT is in the future, where it must not outrank a live update. */

@@ -1,17 +1,14 @@
 package bindery.store.apply.lease;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Lease.Operation;
-import bindery.log.v1.ResyncDifferences;
-import bindery.log.v1.SourceOrBuilder;
 import bindery.model.DhcpTime;
 import bindery.store.model.LevelRules;
-import bindery.store.model.ServerClock;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
+import bindery.store.source.SourceRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,14 +24,12 @@ final class CurrentStateRule {
   // A change this shortly before a resync may not have reached the partner server yet.
   private static final long PROPAGATION_SECONDS = 5;
 
-  private final FeederContext sender;
-  private final SourceOrBuilder source;
-  private final Feeder.Builder feeder;
+  private final FeederRecord sender;
+  private final SourceRecord source;
 
-  CurrentStateRule(FeederContext sender) {
+  CurrentStateRule(FeederRecord sender) {
     this.sender = sender;
     source = sender.source();
-    feeder = sender.feeder();
   }
 
   /** Returns true if a put or end that has lost by its CLT wins as the server's current state. */
@@ -68,14 +63,7 @@ final class CurrentStateRule {
         && !(reportsConflicts && isFromThisSource(candidate))
         && !isChangedInResync(candidate)
         && hasPropagated(candidate.rivals(), candidate.tombstone())) {
-      ResyncDifferences.Builder differences = feeder.getDifferencesBuilder();
-      differences
-          .setCount(differences.getCount() + 1)
-          .setExample(candidate.update().key().toString())
-          .setUntil(
-              Math.max(
-                  differences.getUntil(),
-                  DhcpTime.toUnixSeconds(Math.min(until, DhcpTime.INFINITY))));
+      sender.countDifference(candidate.update().key(), until);
     }
   }
 
@@ -103,28 +91,23 @@ final class CurrentStateRule {
   }
 
   private boolean isChangedInResync(LeaseCandidate candidate) {
-    return !feeder.getSyncOpen()
+    return !sender.isResyncing()
         || candidate.rivals().stream().anyMatch(this::isFromThisResync)
         || isFromThisResync(candidate.tombstone());
   }
 
   private boolean mayOverrule() {
     // Trust only a live feeder or a resync. A plain import may come from an outdated file.
-    return (feeder.hasCoverage() || feeder.getSyncOpen())
-        && source.getFeedersOrBuilderList().stream()
-            .noneMatch(other -> other.hasCoverage() && other.getId() != feeder.getId());
+    return (sender.isLive() || sender.isResyncing()) && !source.hasLiveFeederBesides(sender);
   }
 
   /** Returns false if another source holds the stored lease, or has reported its end. */
   boolean isFromThisSource(LeaseCandidate candidate) {
     Tombstone tombstone = candidate.tombstone();
     boolean isOwnEnd =
-        tombstone == null
-            || tombstone.omittedBy() != null
-            || source.getFeedersOrBuilderList().stream()
-                .anyMatch(each -> each.getId() == tombstone.feeder());
+        tombstone == null || tombstone.omittedBy() != null || source.hasFeeder(tombstone.feeder());
     return isOwnEnd
-        && candidate.rivals().stream().allMatch(lease -> lease.onlySource() == source.getId());
+        && candidate.rivals().stream().allMatch(lease -> lease.onlySource() == source.id());
   }
 
   private boolean isChangedByOtherFeeder(LeaseCandidate candidate) {
@@ -132,35 +115,30 @@ final class CurrentStateRule {
     boolean isEnded =
         tombstone != null
             && tombstone.omittedBy() == null
-            && tombstone.feeder() != feeder.getId()
+            && tombstone.feeder() != sender.id()
             && isFromThisResync(tombstone);
-    return feeder.getSyncOpen()
+    return sender.isResyncing()
         && (isEnded
             || candidate.rivals().stream()
-                .anyMatch(lease -> lease.feeder() != feeder.getId() && isFromThisResync(lease)));
+                .anyMatch(lease -> lease.feeder() != sender.id() && isFromThisResync(lease)));
   }
 
   private boolean isFromThisResync(LeaseRecord lease) {
     return lease.sources().stream()
         .anyMatch(
-            each -> each.id() == source.getId() && each.generation() >= feeder.getSyncGeneration());
+            each -> each.id() == source.id() && each.generation() >= sender.resyncGeneration());
   }
 
   private boolean isFromThisResync(@Nullable Tombstone tombstone) {
     return tombstone != null
-        && tombstone.end() >= resyncBegan()
-        && (tombstone.feeder() != feeder.getId()
-            || tombstone.sequence() > feeder.getDifferencesOrBuilder().getFirstSequence());
+        && tombstone.end() >= sender.resyncBegan()
+        && (tombstone.feeder() != sender.id()
+            || tombstone.sequence() > sender.resyncFirstSequence());
   }
 
   private boolean hasPropagated(List<LeaseRecord> rivals, @Nullable Tombstone tombstone) {
-    long before = resyncBegan() - PROPAGATION_SECONDS;
+    long before = sender.resyncBegan() - PROPAGATION_SECONDS;
     return (tombstone == null || tombstone.end() < before)
-        && rivals.stream()
-            .allMatch(lease -> lease.cltt() - ServerClock.secondsAhead(feeder) < before);
-  }
-
-  private long resyncBegan() {
-    return DhcpTime.ofUnixSeconds(feeder.getDifferencesOrBuilder().getBegan());
+        && rivals.stream().allMatch(lease -> lease.cltt() - sender.clockAhead() < before);
   }
 }

@@ -1,17 +1,16 @@
 package bindery.store.apply.lease;
 
-import bindery.store.model.Guests;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 
 /**
  * Marks a lease that stays although one of its source's two hosts has reported its end. Routers
  * keep the lease, because the other host may still serve the client. History must not vouch for it,
  * because the client may have left. The next grant or renewal clears the mark.
  */
-record DisputedEnds(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
+record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overlay) {
   /** Marks the lease of an update that has lost. Call it after the exchange has been applied. */
   void record(LeaseDecision decision) {
     BindingRecord binding = decision.binding();
@@ -29,11 +28,9 @@ record DisputedEnds(DecodedExchange exchange, FeederContext sender, Overlay over
 
   // A journal has the ends of earlier leases, and a wipe on a copy ends all leases of the owner.
   private boolean isCredible(LeaseCandidate end, LeaseRecord stored) {
-    if (Guests.contains(sender.source(), stored.feeder())) {
+    if (sender.source().hasGuest(stored.feeder())) {
       return sender.isLastRow(exchange);
     }
-    return sender.feeder().hasGuest()
-        && !sender.isReplaying()
-        && end.isReleaseBy(exchange.client());
+    return sender.isGuest() && !sender.isReplaying() && end.isReleaseBy(exchange.client());
   }
 }

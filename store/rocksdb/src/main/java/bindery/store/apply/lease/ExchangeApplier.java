@@ -18,7 +18,7 @@ import bindery.store.row.FormerBinding;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import bindery.v1.RejectReason;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -85,7 +85,7 @@ public final class ExchangeApplier {
 
   /** Applies an exchange, and returns null if it was accepted in full and has no conflicts. */
   public ItemResult.@Nullable Builder apply(
-      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, FeederContext sender) {
+      ExchangePrefetcher prefetcher, int item, ItemOrigin origin, FeederRecord sender) {
     try {
       return apply(prefetcher.get(item, overlay), origin, sender);
     } catch (RejectedItemException e) {
@@ -97,7 +97,7 @@ public final class ExchangeApplier {
   }
 
   private ItemResult.@Nullable Builder apply(
-      DecodedExchange exchange, ItemOrigin origin, FeederContext sender)
+      DecodedExchange exchange, ItemOrigin origin, FeederRecord sender)
       throws RejectedItemException {
     if (!exchange.linkName().isEmpty() && links.topology().byName(exchange.linkName()).isEmpty()) {
       throw new RejectedItemException(
@@ -115,7 +115,7 @@ public final class ExchangeApplier {
     ConflictResolver resolver =
         new ConflictResolver(exchange.cltt(), exchange.copy(), origin, sender, now, rules);
     if (exchange.leases().isEmpty()) {
-      return sender.feeder().hasGuest()
+      return sender.isGuest()
           ? staleResult()
           : applyWithoutLeases(exchange, hint, resolver, sizeCheck);
     }

@@ -7,7 +7,7 @@ import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import java.util.SortedSet;
 
 /**
@@ -16,7 +16,7 @@ import java.util.SortedSet;
  * leases, but takes none from another feeder's client.
  */
 record GuestRule(
-    DecodedExchange exchange, FeederContext sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
+    DecodedExchange exchange, FeederRecord sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   // For each length. A prefix with more leases and tombstones inside it is refused.
   private static final int INSIDE_MAX = 1_024;
 
@@ -45,11 +45,11 @@ record GuestRule(
 
   // Unlike other feeders, a guest wins neither a tie nor against a CLT in the future.
   private boolean follows(int writer, long cltt) {
-    return writer == sender.feeder().getId() || exchange.cltt() > cltt;
+    return writer == sender.id() || exchange.cltt() > cltt;
   }
 
   private boolean admitsEnd(LeaseCandidate end, LeaseRecord stored) {
-    if (stored.feeder() == sender.feeder().getId()) {
+    if (stored.feeder() == sender.id()) {
       // The client may have returned to the owner, and the guest's clock may be ahead.
       return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
@@ -93,7 +93,7 @@ record GuestRule(
       return true;
     }
     LeaseRecord stored = overlay.binding(owner).indexedLease(key);
-    return stored.feeder() != sender.feeder().getId() && isInUse(stored);
+    return stored.feeder() != sender.id() && isInUse(stored);
   }
 
   private boolean isInUse(LeaseRecord stored) {

@@ -8,7 +8,7 @@ import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import java.util.List;
 import java.util.Objects;
 
@@ -20,7 +20,7 @@ record LeaseArbiter(
     DecodedExchange exchange,
     LevelRules rules,
     ConflictResolver order,
-    FeederContext sender,
+    FeederRecord sender,
     CurrentStateRule current,
     UnseenStateRule unseen,
     GuestRule guest) {
@@ -59,7 +59,7 @@ record LeaseArbiter(
   }
 
   private boolean isGuest() {
-    return sender.feeder().hasGuest();
+    return sender.isGuest();
   }
 
   private boolean ownerComesFirst(LeaseCandidate lease) {

@@ -7,7 +7,7 @@ import bindery.store.model.Guests;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,21 +15,21 @@ import org.jspecify.annotations.Nullable;
  * update that repeats a stored lease shows nothing. Call it before the exchange changes a row.
  */
 record TakeoverEvidence(
-    DecodedExchange exchange, FeederContext sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
+    DecodedExchange exchange, FeederRecord sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   void record(LeaseDecision decision) {
     LeaseCandidate lease = decision.candidate();
-    if (sender.feeder().hasGuest()) {
+    if (sender.isGuest()) {
       recordGuest(decision);
-    } else if (sender.feeder().hasCoverage() && decision.applies() && lease.isPut()) {
+    } else if (sender.isLive() && decision.applies() && lease.isPut()) {
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
-        Guests.onOwnerGrant(sender.feeder(), exchange.cltt(), sender.time());
+        sender.countGrant(exchange.cltt());
       }
       boolean isRenewal =
           stored != null && lease.isHeldBy(exchange.client()) && stored.isLive(exchange.cltt());
       if (!isRenewal
           && lease.update().key().kind() == LeaseKey.Kind.PREFIX
-          && Guests.existIn(sender.source())) {
+          && sender.source().hasGuests()) {
         overlay.addGrantBesideGuest(lease.update().key());
       }
     }
@@ -39,20 +39,14 @@ record TakeoverEvidence(
     Duid client = exchange.client();
     LeaseRecord earlier = client == null ? null : earlierLease(decision, client);
     if (client != null && earlier != null) {
-      Guests.onServed(
-          sender.source(),
-          sender.changeGuest(),
-          client,
-          earlier.feeder(),
-          exchange.copy(),
-          sender.time());
+      sender.serveAsGuest(client, earlier.feeder(), exchange.copy());
     }
     LeaseRecord stored = decision.existing();
     if (!decision.applies()
         && stored != null
         && stored.isLive(sender.time().second())
         && isChange(decision.candidate(), stored)) {
-      Guests.onRefused(sender.changeGuest(), sender.time());
+      sender.refuseAsGuest();
     }
   }
 
@@ -81,8 +75,8 @@ record TakeoverEvidence(
     }
     // A spare without the leases gives each client another prefix, which may even be refused.
     return overlay.binding(new BindingKey(decision.link(), client)).leases().values().stream()
-        .filter(other -> other.isHeldBy(sender.source().getId()) && other.cltt() < exchange.cltt())
-        .filter(other -> !Guests.contains(sender.source(), other.feeder()))
+        .filter(other -> other.isHeldBy(sender.source().id()) && other.cltt() < exchange.cltt())
+        .filter(other -> !sender.source().hasGuest(other.feeder()))
         .findFirst()
         .orElse(null);
   }

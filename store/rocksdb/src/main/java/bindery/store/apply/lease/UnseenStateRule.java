@@ -5,11 +5,10 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.history.RecordedReleases;
 import bindery.store.model.FeederState;
-import bindery.store.model.Guests;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
-import bindery.store.source.FeederContext;
+import bindery.store.source.FeederRecord;
 import java.util.Objects;
 
 /**
@@ -20,7 +19,7 @@ import java.util.Objects;
  * <p>That holds for a lease on hold, for one from before a takeover, and for what a guest wrote. It
  * does not hold for a grant in the future, whose time proves nothing. Times are seconds since 2000.
  */
-record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay overlay) {
+record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay overlay) {
   private static final long CLOCK_ERROR_SECONDS = 2;
 
   /** Returns true if the update is older than a stored state that its server may not know. */
@@ -51,7 +50,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
    */
   boolean endsOlderGrant(LeaseCandidate lease) {
     return overlay.rules().protectsUnseenGrants()
-        && !sender.feeder().getSyncOpen()
+        && !sender.isResyncing()
         && lease.update().operation() == Operation.END
         && lease.existing() != null
         && isOlder(lease, lease.existing());
@@ -93,9 +92,9 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
   }
 
   private boolean isOnHold(LeaseRecord stored) {
-    int source = sender.source().getId();
+    int source = sender.source().id();
     return overlay.holds().isOnHold(source, stored)
-        || overlay.holds().precedesTakeover(source, sender.feeder(), stored);
+        || overlay.holds().precedesTakeover(sender, stored);
   }
 
   /**
@@ -105,7 +104,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
    */
   boolean ownerComesFirst(LeaseCandidate lease, ConflictResolver order) {
     if (!lease.isPut()
-        || !sender.feeder().hasCoverage()
+        || !sender.isLive()
         || DhcpTime.end(lease.update().granted(), lease.update().valid()) <= order.slowerNow()) {
       return false;
     }
@@ -130,10 +129,10 @@ record UnseenStateRule(DecodedExchange exchange, FeederContext sender, Overlay o
   }
 
   private boolean isFromGuest(LeaseRecord lease) {
-    return Guests.contains(sender.source(), lease.feeder());
+    return sender.source().hasGuest(lease.feeder());
   }
 
   private boolean isFromGuest(Tombstone end) {
-    return end.omittedBy() == null && Guests.contains(sender.source(), end.feeder());
+    return end.omittedBy() == null && sender.source().hasGuest(end.feeder());
   }
 }
