@@ -271,7 +271,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "a resync is on hold because it omitted leases that may be in use"
+          summary: "a resync is on hold because it omitted leases that may be in use; if Kea has lost its leases, stop Kea now"
           runbook: docs/monitor.md#binderysweepheld
       # A node rejected an update in the last 10 minutes.
       - alert: BinderyFeedRejects

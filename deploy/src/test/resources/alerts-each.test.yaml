@@ -357,7 +357,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: warning }
             exp_annotations:
-              summary: "a resync is on hold because it omitted leases that may be in use"
+              summary: "a resync is on hold because it omitted leases that may be in use; if Kea has lost its leases, stop Kea now"
               runbook: docs/monitor.md#binderysweepheld
   - name: BinderyFeedRejects
     interval: 1m

@@ -1,5 +1,6 @@
 package bindery.admin;
 
+import bindery.base.HeldSweepAdvice;
 import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
@@ -62,7 +63,7 @@ public final class JobStatusMapper {
     };
   }
 
-  /** Returns the warning for a sweep that is on hold, including the command that approves it. */
+  /** Returns the warning for a sweep that is on hold, with its remedy. */
   static String heldSweepWarning(JobStatus held) {
     return "the sweep of source "
         + held.getSource()
@@ -70,7 +71,7 @@ public final class JobStatusMapper {
         + held.getGoing()
         + " of its "
         + Plural.of(held.getLive(), "live lease")
-        + "; to approve it, run: bindery source accept-sweep "
-        + held.getSource();
+        + ". "
+        + HeldSweepAdvice.forSource(held.getSource());
   }
 }

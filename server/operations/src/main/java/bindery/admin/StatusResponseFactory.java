@@ -160,12 +160,16 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     for (Feeder feeder : source.getFeedersList()) {
       FeederConnection connection =
           activity.connection(source, feeder).orElse(FeederConnection.getDefaultInstance());
+      FeederConnection last =
+          activity.lastConnection(source, feeder).orElse(FeederConnection.getDefaultInstance());
       status.addFeeders(
           FeederStatus.newBuilder()
               .setName(feeder.getName())
               .setGuestOf(feeder.getGuest().getOwner())
               .setAddress(connection.getAddress())
               .setNode(connection.getNode())
+              .setLastAddress(last.getAddress())
+              .setLastNode(last.getNode())
               .setLongRunning(connection.getLongRunning())
               .setEpoch(feeder.getEpoch())
               .setSession(feeder.getSession())

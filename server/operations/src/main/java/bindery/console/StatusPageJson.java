@@ -217,6 +217,8 @@ public final class StatusPageJson {
             .put("name", feeder.getName())
             .put("address", access.filter(feeder.getAddress()))
             .put("node", feeder.getNode())
+            .put("last_address", access.filter(feeder.getLastAddress()))
+            .put("last_node", feeder.getLastNode())
             .put("guest_of", feeder.getGuestOf());
       }
     }

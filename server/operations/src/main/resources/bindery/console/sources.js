@@ -38,10 +38,16 @@ function state(source) {
   ];
 }
 
+function locate(feeder) {
+  const place = feeder.address
+    ? `at ${feeder.address} via ${feeder.node}`
+    : `was last at ${feeder.last_address} via ${feeder.last_node}`;
+  return detail(`${feeder.name} ${place}${feeder.guest_of ? " (guest)" : ""}`);
+}
+
 const nameAndFeeders = (source) => [
   source.name,
-  ...source.feeders.filter((feeder) => feeder.address)
-    .map((feeder) => detail(`${feeder.name} at ${feeder.address} via ${feeder.node}${feeder.guest_of ? " (guest)" : ""}`)),
+  ...source.feeders.filter((feeder) => feeder.address || feeder.last_address).map(locate),
 ];
 
 const COLUMNS = [

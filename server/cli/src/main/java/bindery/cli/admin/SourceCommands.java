@@ -4,6 +4,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
 import bindery.argument.ArgumentConverters.Name;
+import bindery.base.HeldSweepAdvice;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
@@ -25,7 +26,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
   static final String RUNNING_FEEDER_HELP =
       "Stop its feeders first: a running feeder creates the source again, and resyncs.";
   static final String WRONG_SWEEP_HELP =
-      "Do not accept the sweep if an old file was imported. If the DHCPv6 server has lost its leases, first wait until its clients have renewed.";
+      HeldSweepAdvice.STOP_KEA
+          + ". Do not accept the sweep before that, or if an old file was imported.";
 
   @Mixin private ApiArguments api = new ApiArguments();
 

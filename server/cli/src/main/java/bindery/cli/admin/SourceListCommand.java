@@ -87,7 +87,19 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
                       feeder.getName(),
                       feeder.getAddress(),
                       feeder.getNode()));
-        } else if (!feeder.getGuestOf().isEmpty()) {
+          continue;
+        }
+        if (!feeder.getLastAddress().isEmpty()) {
+          notes.add(
+              "source %s: %s %s was last connected from %s to node %s"
+                  .formatted(
+                      source.getName(),
+                      role,
+                      feeder.getName(),
+                      feeder.getLastAddress(),
+                      feeder.getLastNode()));
+        }
+        if (!feeder.getGuestOf().isEmpty()) {
           notes.add(
               "source %1$s: guest %2$s is not connected; resyncs keep its leases until you run: bindery source remove-feeder %1$s %2$s"
                   .formatted(source.getName(), feeder.getName()));

@@ -309,7 +309,9 @@ final class StatusFormatter {
           .put("sync_open", feeder.getSyncOpen())
           .put("address", feeder.getAddress())
           .put("node", feeder.getNode())
-          .put("guest_of", feeder.getGuestOf());
+          .put("guest_of", feeder.getGuestOf())
+          .put("last_address", feeder.getLastAddress())
+          .put("last_node", feeder.getLastNode());
     }
   }
 }

@@ -2,6 +2,7 @@ package bindery.cli.feed;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
+import bindery.base.HeldSweepAdvice;
 import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.feeder.SweepCount;
@@ -35,9 +36,8 @@ final class SweepSummary {
     long toRemove = sweep.getGoing();
     if (sweep.getKind() == JobStatus.Kind.SWEEP_HELD) {
       return String.format(
-          "Resync finished, but it would remove %s of %s. They are on hold."
-              + " To remove them, run: bindery source accept-sweep %s",
-          toRemove, Plural.of(sweep.getLive(), "lease"), source);
+          "Resync finished, but it would remove %s of %s. They are on hold. %s",
+          toRemove, Plural.of(sweep.getLive(), "lease"), HeldSweepAdvice.forSource(source));
     }
     return toRemove == 0
         ? "Resync finished. No lease was removed."

@@ -319,7 +319,8 @@ public final class FeedJsonCommandTest {
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEPING, 9_000, 17))
         .contains("Resync finished. Removing 17 leases not found in the input.");
     assertThat(sweepSummaryFor(JobStatus.Kind.SWEEP_HELD, 9_000, 8_000))
-        .contains("it would remove 8000 of 9000 leases", "bindery source accept-sweep json");
+        .containsSubsequence(
+            "it would remove 8000 of 9000 leases", "stop Kea", "bindery source accept-sweep json");
   }
 
   @Test

@@ -31,11 +31,13 @@ public final class FeederActivity {
   private final Map<Integer, SourceReport> reports = new HashMap<>();
   private final FailedIdQueries failedIdQueries;
   private final Map<String, List<FeederConnection>> connections;
+  private final List<FeederConnection> lastConnections;
   private final UnlinkedReport unlinked;
 
   public FeederActivity(NodeReport report) {
     failedIdQueries = report.getFailedIdQueries();
     unlinked = report.getUnlinked();
+    lastConnections = report.getLastConnectionsList();
     connections =
         report.getClusterConnectionsList().stream()
             .collect(Collectors.groupingBy(FeederConnection::getSource));
@@ -114,6 +116,17 @@ public final class FeederActivity {
   public Optional<FeederConnection> connection(Source source, Feeder feeder) {
     return connections(source, feeder)
         .filter(each -> !each.getWaiting() && each.getSession() == feeder.getSession())
+        .findFirst();
+  }
+
+  /** Returns the last connection of a long-running feeder; empty while it is connected. */
+  public Optional<FeederConnection> lastConnection(Source source, Feeder feeder) {
+    return lastConnections.stream()
+        .filter(
+            each ->
+                each.getSource().equals(source.getName())
+                    && each.getFeeder().equals(feeder.getName())
+                    && each.getSession() == feeder.getSession())
         .findFirst();
   }
 

@@ -35,6 +35,7 @@ public final class NodeReporter implements AutoCloseable {
   private final IdQueryTracker idQueries;
   private final ProblemMonitor problems;
   private final FeederTracker feeders;
+  private final LastConnectionTracker lastConnections = new LastConnectionTracker();
 
   private NodeReporter(
       ReplicatedStore replica,
@@ -79,6 +80,7 @@ public final class NodeReporter implements AutoCloseable {
       sources = view.sources();
     }
     addConnections(report, status, sources);
+    addLastConnections(report, status, sources);
     idQueries.addTo(report, status.members(), scheduler.millis());
     report
         .setReady(report.getFailedChecksCount() == 0)
@@ -100,6 +102,17 @@ public final class NodeReporter implements AutoCloseable {
             each -> report.addClusterConnections(each.toBuilder().setNode(member.member().name())));
       }
     }
+  }
+
+  private void addLastConnections(
+      NodeReport.Builder report, ReplicaStatus status, List<Source> sources) {
+    for (ReplicaStatus.MemberStatus member : status.members()) {
+      lastConnections.observe(
+          member.member().name(),
+          member.self() ? report.build() : member.report().orElse(NodeReport.getDefaultInstance()));
+    }
+    report.addAllLastConnections(
+        lastConnections.findDisconnected(sources, report.getClusterConnectionsList()));
   }
 
   private List<SourceReport> trackFeeders(ReplicaStatus status, List<Source> sources) {

@@ -12,6 +12,7 @@ import bindery.peer.v1.UnlinkedReport;
 import bindery.store.DifferingLeases;
 import bindery.store.StoreView;
 import bindery.store.UnconfirmedFeeder;
+import bindery.store.model.Guests;
 import bindery.store.model.LeaseConflict;
 import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives the warnings about sources from the store's state and this node's observations. */
 public final class SourceDiagnostics {
@@ -107,7 +109,8 @@ public final class SourceDiagnostics {
             sweep.getSource(),
             "has not reported %s of its %s since a resync"
                 .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
-            "they are on hold, and relays still get them");
+            "they are on hold, and relays still get them. The history of each is unknown from its"
+                + " last renewal");
       }
     }
   }
@@ -119,7 +122,8 @@ public final class SourceDiagnostics {
           source.getName(),
           "is disconnected",
           "none of its long-running feeders is connected to a node, so new leases are missing from"
-              + " answers");
+              + " answers"
+              + describeHosts(source, Guests.excludeFrom(source).stream()));
     }
     long lagMillis = activity.lagMillis(source).orElse(0);
     // Until its first resync has ended, a source is known to be incomplete.
@@ -163,11 +167,35 @@ public final class SourceDiagnostics {
                 feeder.name(),
                 "has no recent confirmation from its feeder " + feeder.name(),
                 String.format(
-                    "the feeder has not confirmed for %ss that it receives all updates, so leases"
-                        + " may be missing and history is unknown",
-                    feeder.seconds())));
+                        "the feeder has not confirmed for %ss that it receives all updates, so leases"
+                            + " may be missing and history is unknown",
+                        feeder.seconds())
+                    + describeHosts(
+                        source,
+                        source.getFeedersList().stream()
+                            .filter(each -> each.getName().equals(feeder.name())))));
       }
     }
+  }
+
+  // The remedies send the operator to the feeder's host. Returns "" if no address is known.
+  private String describeHosts(Source source, Stream<Feeder> feeders) {
+    return feeders
+        .flatMap(feeder -> describeHost(source, feeder).stream())
+        .limit(EXAMPLES_MAX)
+        .collect(Collectors.joining());
+  }
+
+  private Optional<String> describeHost(Source source, Feeder feeder) {
+    return activity
+        .connection(source, feeder)
+        .map(each -> " is connected from " + locate(each))
+        .or(
+            () ->
+                activity
+                    .lastConnection(source, feeder)
+                    .map(each -> " was last connected from " + locate(each)))
+        .map(where -> "; feeder " + feeder.getName() + where);
   }
 
   private static String describeWait(FeederConnection waiter) {

@@ -1,5 +1,6 @@
 package bindery.admin.health;
 
+import bindery.base.HeldSweepAdvice;
 import bindery.log.v1.FeederFinding;
 import bindery.v1.Problem;
 import java.util.List;
@@ -141,14 +142,7 @@ public record SourceWarning(
         "Renew the certificate (docs/reference/secure.md#renew-certificates). This warning ends at the"
             + " feeder's next connection, within 90 minutes"),
     /** A resync omitted leases whose removal needs an operator's approval. */
-    SWEEP_HELD(
-        "sweep-held",
-        Missing.NOTHING,
-        "Check whether the DHCP server has lost its leases (bindery lease export --output kea-csv"
-            + " writes a lease file for Kea). The history of each lease on hold is unknown"
-            + " from its last renewal. When the active clients have renewed"
-            + " (docs/troubleshoot.md#when-to-accept-a-sweep), remove the rest with: bindery"
-            + " source accept-sweep {source}");
+    SWEEP_HELD("sweep-held", Missing.NOTHING, HeldSweepAdvice.forSource("{source}"));
 
     private final String label;
     private final Missing missing;

@@ -100,6 +100,29 @@ final class SourceDiagnosticsTest {
   }
 
   @Test
+  void disconnectedSource_namesTheLastAddressOfItsFeeder() {
+    report.addLastConnections(connect("192.0.2.1").build()).clearClusterConnections();
+    try (StoreView view = store.view()) {
+      report.addSourcesBuilder().setId(view.sources().get(0).getId()).setDisconnected(true);
+    }
+
+    assertThat(causes())
+        .singleElement()
+        .asString()
+        .endsWith("was last connected from 192.0.2.1 (via node n1)");
+  }
+
+  @Test
+  void heldSweep_firstAdvisesToStopKea() {
+    SourceWarning warning =
+        SourceWarning.of(SourceWarning.Kind.SWEEP_HELD, List.of("kea1"), "", "omits", "many");
+
+    assertThat(warning.remedy())
+        .startsWith("If Kea has lost its leases, stop Kea now")
+        .containsSubsequence("docs/recover.md#give-kea-its-leases-back", "accept-sweep kea1");
+  }
+
+  @Test
   void waitingFeeder_warnsWithBothAddressesUntilItTakesOver() {
     FeederConnection.Builder running = connect("192.0.2.1").setInstance(1);
     connect("192.0.2.2").setInstance(2).setSession(0).setWaiting(true);

@@ -1,5 +1,6 @@
 package bindery.raft.task;
 
+import bindery.base.HeldSweepAdvice;
 import bindery.base.NetworkErrors;
 import bindery.log.v1.Command;
 import bindery.log.v1.Job;
@@ -210,8 +211,8 @@ public final class JobDriver {
         hold.map(job -> job.getSweep().getSource())
             .map(
                 source ->
-                    "the sweep of source %s is on hold, because it would remove leases that clients may still use; if they do not, run bindery source accept-sweep %s"
-                        .formatted(source, source))
+                    "the sweep of source %s is on hold, because it would remove leases that clients may still use. %s"
+                        .formatted(source, HeldSweepAdvice.forSource(source)))
             .orElseGet(() -> describe(jobId) + " has finished"));
   }
 }

@@ -1,5 +1,6 @@
 package bindery.kea.ha.reconcile;
 
+import bindery.base.HeldSweepAdvice;
 import bindery.base.Scheduler;
 import bindery.kea.ha.reconcile.KeaReconciler.Outcome;
 import bindery.kea.ha.state.HaMetrics;
@@ -99,8 +100,8 @@ public final class ReconciliationReporter implements AutoCloseable {
           "0",
           " ("
               + sweep.get().getGoing()
-              + " on hold; to approve the removal, run bindery source accept-sweep "
-              + sweep.get().getSource()
+              + " on hold. "
+              + HeldSweepAdvice.forSource(sweep.get().getSource())
               + ")");
     } else {
       metrics.recordRemoved(sweep.get().getGoing());

@@ -58,7 +58,7 @@ final class ReconciliationReporterTest {
     reporter.report(Outcome.WHOLE, 0);
     countSweep(JobStatus.Kind.SWEEP_HELD, 5_000);
 
-    awaitRemoved("0 (5000 on hold; to approve the removal", "0.0", "0.0");
+    awaitRemoved("0 (5000 on hold. If Kea has lost its leases, stop Kea now", "0.0", "0.0");
     assertThat(reporter.text()).contains("bindery source accept-sweep kea1");
   }
 
