@@ -21,6 +21,7 @@ public final class KeaCsvFeeder implements AutoCloseable {
   private final TailerOptions options;
   private final KeaConfigMonitor monitor;
   private final FeederEnvironment environment;
+  private final Set<KeaRequirement> accepted;
   private final KeaChecker checker;
   private final FindingReporter findings;
 
@@ -39,6 +40,7 @@ public final class KeaCsvFeeder implements AutoCloseable {
     this.options = options;
     this.monitor = monitor;
     this.environment = environment;
+    this.accepted = Set.copyOf(accepted);
     checker =
         new KeaChecker(
             monitor,
@@ -71,6 +73,10 @@ public final class KeaCsvFeeder implements AutoCloseable {
             links -> checker.reportLinkProblems(links::problems),
             environment);
     tailer.confirmFileWith(checker::isLeaseFileConfirmed);
+    if (!accepted.contains(KeaRequirement.HA_PARTNER)) {
+      tailer.limitConfirmationsTo(
+          new PairUptime(monitor, options.file(), environment.scheduler())::find);
+    }
     findings.guardWith(tailer.guard());
     findings.start();
     return tailer;

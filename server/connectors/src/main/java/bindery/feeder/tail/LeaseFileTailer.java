@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -67,6 +68,7 @@ public final class LeaseFileTailer {
   private final LineLimit importWarnings;
 
   private volatile BooleanSupplier isFileConfirmed = () -> false;
+  private volatile Supplier<Optional<ServerUptime>> uptime = Optional::empty;
 
   /** A periodic task that runs alongside the tailer on its own thread. */
   public interface BackgroundTask {
@@ -156,6 +158,14 @@ public final class LeaseFileTailer {
   /** Sets a check that the running server writes the tailer's file. Any import is then undone. */
   public void confirmFileWith(BooleanSupplier check) {
     isFileConfirmed = check;
+  }
+
+  /**
+   * Confirms history only within the server's uptime, whenever the supplier returns one. Call it
+   * before {@link #run}. The tailer's thread calls the supplier, which must not block.
+   */
+  public void limitConfirmationsTo(Supplier<Optional<ServerUptime>> serverUptime) {
+    uptime = serverUptime;
   }
 
   // The server may have moved to another file, and the operator may have imported that one.
@@ -352,7 +362,8 @@ public final class LeaseFileTailer {
               positionFile,
               reporter,
               scheduler,
-              () -> !probesServer && watcher.areHeartbeatsExpected());
+              () -> !probesServer && watcher.areHeartbeatsExpected(),
+              uptime);
     }
 
     @Override

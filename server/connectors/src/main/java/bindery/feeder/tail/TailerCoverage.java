@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Tracks for which time a tailer has read every row, and so knows when a row was written. Not
@@ -20,6 +21,9 @@ final class TailerCoverage {
   private final CoverageSupport support;
   private final InstantSource clock;
   private final Duration pollInterval;
+  private final Supplier<Optional<ServerUptime>> uptime;
+  private final Instant created;
+  private boolean wasLimited;
   private Instant since = Instant.EPOCH; // stays so after resuming from a position
   private Instant lastRead = Instant.EPOCH;
   private Instant lastEndOfFile = Instant.EPOCH;
@@ -29,11 +33,18 @@ final class TailerCoverage {
    * Creates the tracker for one session.
    *
    * @param pollInterval for this long, the rows of a new file can go unnoticed
+   * @param uptime limits the confirmations; empty if no client is served while the server is down
    */
-  TailerCoverage(CoverageSupport support, InstantSource clock, Duration pollInterval) {
+  TailerCoverage(
+      CoverageSupport support,
+      InstantSource clock,
+      Duration pollInterval,
+      Supplier<Optional<ServerUptime>> uptime) {
     this.support = support;
     this.clock = clock;
     this.pollInterval = pollInterval;
+    this.uptime = uptime;
+    created = clock.instant();
   }
 
   /** Call this after the files were opened. */
@@ -71,9 +82,32 @@ final class TailerCoverage {
     if (lastEndOfFile.isBefore(since)) {
       since = lastEndOfFile; // the clock was set back
     }
-    Optional<Item> item = support.item(since, lastEndOfFile.minus(pollInterval));
+    Instant end = lastEndOfFile.minus(pollInterval);
+    Optional<ServerUptime> limit = uptime.get();
+    if (limit.isPresent() && since.equals(Instant.EPOCH)) {
+      // The cluster would otherwise continue the last confirmation, across any stop of the server.
+      since = created;
+    } else if (limit.isEmpty() && wasLimited) {
+      since = end; // the partner may have served clients until it was removed
+    }
+    wasLimited = limit.isPresent();
+    Optional<Item> item =
+        limit.isPresent() ? itemWithin(limit.get(), end) : support.item(since, end);
     reported = item.isPresent() ? lastEndOfFile : reported;
     return item;
+  }
+
+  // An item is due even if it confirms nothing new, because the source becomes silent without one.
+  // The cluster records the time between its last confirmation and the item's start as a gap.
+  private Optional<Item> itemWithin(ServerUptime limit, Instant end) {
+    Instant start = clamp(limit.since(), since, end);
+    return support.item(start, clamp(limit.until(), start, end));
+  }
+
+  // The upper bound wins if the bounds contradict each other.
+  private static Instant clamp(Instant time, Instant earliest, Instant latest) {
+    Instant raised = time.isBefore(earliest) ? earliest : time;
+    return raised.isAfter(latest) ? latest : raised;
   }
 
   /** Returns an item that confirms no time, if one is due. It only carries the server's clock. */

@@ -23,6 +23,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,6 +98,7 @@ final class TailerSession {
    * @param reporter receives status lines for the operator
    * @param confirmsWithHeartbeats whether each confirmation needs a heartbeat, because the cluster
    *     expects them and no task probes the server
+   * @param uptime see {@link LeaseFileTailer#limitConfirmationsTo}
    */
   record Context(
       TailerOptions options,
@@ -108,7 +110,8 @@ final class TailerSession {
       Optional<PositionFile> positionFile,
       Consumer<String> reporter,
       Scheduler scheduler,
-      BooleanSupplier confirmsWithHeartbeats) {}
+      BooleanSupplier confirmsWithHeartbeats,
+      Supplier<Optional<ServerUptime>> uptime) {}
 
   TailerSession(Context context, FeedStream stream) {
     options = context.options();
@@ -126,7 +129,8 @@ final class TailerSession {
     delay = new TailerDelay(scheduler, scheduler::nanoTime);
     savedNanos = scheduler.nanoTime() - SAVE_INTERVAL_NANOS;
     writer = new FeedEntryWriter(stream, tracker);
-    coverage = new TailerCoverage(context.coverage(), scheduler, options.pollInterval());
+    coverage =
+        new TailerCoverage(context.coverage(), scheduler, options.pollInterval(), context.uptime());
     this.stream = stream;
     confirmsWithHeartbeats = context.confirmsWithHeartbeats();
   }

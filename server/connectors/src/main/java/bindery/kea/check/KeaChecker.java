@@ -93,7 +93,20 @@ public final class KeaChecker {
         state.serverFailure().isEmpty()
             && state.config().filter(KeaConfig::isFromServer).isPresent()
             && LEASE_FILE_REQUIREMENTS.stream().noneMatch(problems::containsKey);
-    return toFindings(problems, accepted);
+    List<Finding> findings = toFindings(problems, accepted);
+    boolean isPartnerUnfed =
+        problems.containsKey(KeaRequirement.HA_PARTNER)
+            && !accepted.contains(KeaRequirement.HA_PARTNER);
+    return isPartnerUnfed && monitor.hasGivenSocket()
+        ? findings.stream().map(KeaChecker::assumeFailover).toList()
+        : findings;
+  }
+
+  // If a server of a pair does not respond, its partner probably serves the clients.
+  private static Finding assumeFailover(Finding finding) {
+    return finding.getName().equals(KeaRequirement.CONTROL_SOCKET.label())
+        ? finding.toBuilder().setHidesLeases(true).setMissesUpdates(true).build()
+        : finding;
   }
 
   /**

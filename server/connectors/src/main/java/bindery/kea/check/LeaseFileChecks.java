@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 
-/** Finds the lease file that Kea writes, and checks that the feeder reads that file. */
+/** Finds the lease file that Kea writes, and checks that the feeder gets all leases from it. */
 public final class LeaseFileChecks extends FeederChecks {
   private static final String DEFAULT_NAME = "kea-leases6.csv";
 
@@ -83,7 +83,10 @@ public final class LeaseFileChecks extends FeederChecks {
     Optional<String> problem = backendProblem(settings);
     if (problem.isPresent()) {
       problems.put(KeaRequirement.MEMFILE, problem.get());
-    } else if (isOtherFile(configured)) {
+      return;
+    }
+    settings.describePartner().ifPresent(text -> problems.put(KeaRequirement.HA_PARTNER, text));
+    if (isOtherFile(configured)) {
       problems.put(
           KeaRequirement.LEASE_FILE, "Kea writes " + configured + ", but the feeder reads " + file);
     }

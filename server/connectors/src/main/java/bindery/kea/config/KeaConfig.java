@@ -6,6 +6,7 @@ import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -82,6 +83,38 @@ public record KeaConfig(
         && hook("ha").stream()
             .flatMap(hook -> hook.findValuesAsText("mode").stream())
             .allMatch("passive-backup"::equals);
+  }
+
+  /**
+   * Describes the first HA relationship in which another server keeps serving clients while this
+   * one is stopped; empty if there is none.
+   */
+  Optional<String> describePartner() {
+    for (JsonNode relationship : relationships()) {
+      String name = relationship.path("this-server-name").asText();
+      String mode = relationship.path("mode").asText();
+      if (thisPeer(relationship).path("role").asText().equals("backup")) {
+        return Optional.of("server " + name + " is only a backup of another server");
+      }
+      if (!mode.equals("passive-backup")) {
+        return Optional.of("server " + name + " has a " + mode + " partner");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private JsonNode relationships() {
+    return hook("ha").orElse(MissingNode.getInstance()).at("/parameters/high-availability");
+  }
+
+  /** Returns this server's own entry in the peers of a relationship, or a missing node. */
+  public static JsonNode thisPeer(JsonNode relationship) {
+    for (JsonNode peer : relationship.path("peers")) {
+      if (peer.path("name").equals(relationship.get("this-server-name"))) {
+        return peer;
+      }
+    }
+    return MissingNode.getInstance();
   }
 
   /** Kea calls its hooks in order, so an earlier HA hook sends the previous exchange's values. */

@@ -26,8 +26,7 @@ import java.util.stream.Stream;
  * the file's socket is ignored if its {@link ServerFingerprint} shows another Kea.
  *
  * <p>Kea logs every command, so the server is asked much less often than this class is polled.
- * Thread-safe. All methods but {@link #onItem}, {@link #relayVariables} and {@link #onExchange}
- * block while a configuration is being read.
+ * Thread-safe. The synchronized methods block while a configuration is being read.
  */
 public final class KeaConfigMonitor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -49,7 +48,7 @@ public final class KeaConfigMonitor {
   private final Cooldown reloadExpected;
   private final Cooldown nextListenerStatus;
 
-  private KeaPaths paths;
+  private volatile KeaPaths paths;
   private Optional<KeaConfig> current = Optional.empty();
   private Optional<KeaConfig> changedFile = Optional.empty();
   private OptionalLong fileChangedMillis = OptionalLong.empty();
@@ -64,7 +63,10 @@ public final class KeaConfigMonitor {
   private Optional<IOException> mismatch = Optional.empty();
   private String socketToken = "";
   private String serverVersion = "";
+  private long statusMillis;
   private volatile RelayVariables relayVariables = RelayVariables.NONE;
+  private volatile boolean hasPartner;
+  private volatile long respondedMillis;
 
   /**
    * Creates a monitor without reading anything.
@@ -109,6 +111,21 @@ public final class KeaConfigMonitor {
     return relayVariables;
   }
 
+  /** Returns whether the last poll's configuration has a server that takes over from this one. */
+  public boolean hasPartner() {
+    return hasPartner;
+  }
+
+  /** Returns when Kea last responded before a poll, in milliseconds since 1970; 0 if never. */
+  public long respondedMillis() {
+    return respondedMillis;
+  }
+
+  /** Returns whether the operator has named the control socket. */
+  public boolean hasGivenSocket() {
+    return givenSocket.isPresent();
+  }
+
   /** Reads what has changed, and returns the result. */
   public synchronized KeaConfigState poll() throws InterruptedException {
     file.flatMap(KeaConfigFile::readIfChanged).ifPresent(this::onFileChanged);
@@ -120,7 +137,9 @@ public final class KeaConfigMonitor {
     }
     Optional<IOException> serverFailure = server.isEmpty() ? statusFailure : configFailure();
     boolean hasServer = server.isPresent() && serverFailure.isEmpty();
-    if (!hasServer && changedFile.isPresent()) {
+    if (hasServer) {
+      respondedMillis = statusMillis; // only now is it known that no other Kea has responded
+    } else if (changedFile.isPresent()) {
       use(changedFile.get(), OptionalLong.of(file.orElseThrow().changedMillis()));
       fetcher.invalidate();
     }
@@ -156,6 +175,7 @@ public final class KeaConfigMonitor {
   private void use(KeaConfig config, OptionalLong changedMillis) {
     current = current.filter(config::equals).or(() -> Optional.of(config));
     relayVariables = config.relayVariables();
+    hasPartner = config.describePartner().isPresent();
     fileChangedMillis = changedMillis;
     changedFile = Optional.empty();
   }
@@ -183,7 +203,9 @@ public final class KeaConfigMonitor {
             : sockets().stream().map(socket -> new KeaControlSocket(socket, TIMEOUT)).toList();
     for (KeaEndpoint kea : endpoints) {
       try {
+        long sentMillis = clock.millis();
         onStatus(kea.name() + socketToken, kea.execute("status-get").path("arguments"));
+        statusMillis = sentMillis;
         server = Optional.of(kea);
         nextStatus.start(reloadExpected.isOver() ? STATUS_INTERVAL : SHORT_STATUS_INTERVAL);
         return;
@@ -303,8 +325,10 @@ public final class KeaConfigMonitor {
    * Returns when Kea's files show its last start or reload, in milliseconds since 1970; 0 if
    * unknown.
    */
-  public synchronized long loadedMillis() {
-    return filePath.map(paths::loadedMillis).orElse(0L);
+  public long loadedMillis() {
+    return Math.max(
+        filePath.map(paths::loadedMillis).orElse(0L),
+        givenSocket.map(socket -> socket.toFile().lastModified()).orElse(0L));
   }
 
   /** Returns whether Kea's files or all HA listeners show a start or reload since that time. */

@@ -90,6 +90,14 @@ public enum KeaRequirement {
       Impact.UPDATES,
       "New leases are missing",
       "Restart the feeder with Kea's file, or without a file (in the service, without `KEA_LEASES`)"),
+  // A stronger impact would make all history unknown, or let every export exit with 6. The feeder
+  // instead confirms history only for the times at which Kea has run.
+  HA_PARTNER(
+      Feeders.CSV,
+      "Kea has [no HA partner](#use-kea-csv-with-a-pair) that takes over from it",
+      Impact.DETAILS,
+      "While this server is stopped, the other server's new leases are missing",
+      "Use `kea-ha` on each server. If each server already has its own source, set `--accept ha-partner` (`BINDERY_ACCEPT`), and restart the feeder"),
   LEASE_COMMANDS(
       Feeders.HA,
       "Kea loads the `lease_cmds` hook",
@@ -228,6 +236,7 @@ public enum KeaRequirement {
           LINK_IMPORT,
           MISSED_GRANTS,
           LEASE_FILE,
+          HA_PARTNER,
           KEA_TLS,
           PAIR_URLS ->
           false;

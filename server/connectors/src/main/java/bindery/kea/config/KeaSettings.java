@@ -42,6 +42,11 @@ public final class KeaSettings {
     return config.hook(name);
   }
 
+  /** Says why another server serves clients while this one is stopped; empty if none does. */
+  public Optional<String> describePartner() {
+    return config.describePartner();
+  }
+
   /** Names the subnets that match. Without any subnet, the global settings are tested. */
   public Optional<String> describeSubnets(Predicate<SubnetSettings> test) {
     SubnetSettings global = SubnetSettings.of(global());

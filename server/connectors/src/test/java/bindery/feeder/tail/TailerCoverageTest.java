@@ -15,6 +15,7 @@ import bindery.v1.LeaseUpdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a tailer confirms and dates only what it saw in time. */
@@ -28,6 +29,7 @@ final class TailerCoverageTest {
               .build());
 
   private long now = START;
+  private Optional<ServerUptime> uptime = Optional.empty();
 
   private TailerCoverage atLevel(int level) throws Exception {
     try (FakeCluster cluster = new FakeCluster();
@@ -36,7 +38,8 @@ final class TailerCoverageTest {
       CoverageSupport support =
           new CoverageSupport(new AdminClient(servers, Duration.ofMinutes(1)));
       var unused = support.refresh();
-      return new TailerCoverage(support, () -> Instant.ofEpochSecond(now), Duration.ofSeconds(1));
+      return new TailerCoverage(
+          support, () -> Instant.ofEpochSecond(now), Duration.ofSeconds(1), () -> uptime);
     }
   }
 
@@ -53,6 +56,58 @@ final class TailerCoverageTest {
     assertThat(coverage.takeDue().map(Item::getCoverage))
         .contains(Coverage.newBuilder().setSince(START).setUntil(START + 9).build());
     assertThat(coverage.takeDue()).isEmpty();
+  }
+
+  private void setUptime(long since, long until) {
+    uptime =
+        Optional.of(
+            new ServerUptime(
+                Instant.ofEpochSecond(START + since), Instant.ofEpochSecond(START + until)));
+  }
+
+  /** Reads to the end of the file, and returns the confirmed time. All times count from START. */
+  private List<Long> confirmAt(TailerCoverage coverage, long second) {
+    now = START + second;
+    coverage.beforeRead();
+    coverage.onEndOfFile();
+    Coverage item = coverage.takeDue().orElseThrow().getCoverage();
+    return List.of(item.getSince() - START, item.getUntil() - START);
+  }
+
+  @Test
+  void takeDue_withPartner_omitsTheTimeInWhichTheServerWasStopped() throws Exception {
+    TailerCoverage coverage = atLevel(6);
+    coverage.onResyncBegun();
+    setUptime(-900, -500);
+    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 0L);
+    setUptime(-900, 15);
+    assertThat(confirmAt(coverage, 20)).containsExactly(0L, 15L);
+    assertThat(confirmAt(coverage, 600)).containsExactly(0L, 15L);
+
+    setUptime(630, 605);
+    assertThat(confirmAt(coverage, 610)).containsExactly(609L, 609L);
+    setUptime(630, 700);
+    assertThat(confirmAt(coverage, 700)).containsExactly(630L, 699L);
+  }
+
+  @Test
+  void takeDue_withPartnerAfterResuming_doesNotContinueTheLastConfirmation() throws Exception {
+    TailerCoverage coverage = atLevel(6);
+    setUptime(-900, 5);
+
+    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 5L);
+  }
+
+  @Test
+  void takeDue_afterPartnerIsRemoved_confirmsOnlyLaterTimes() throws Exception {
+    TailerCoverage coverage = atLevel(6);
+    coverage.onResyncBegun();
+    setUptime(-900, 5);
+    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 5L);
+
+    uptime = Optional.empty();
+    assertThat(confirmAt(coverage, 600)).containsExactly(599L, 599L);
+    assertThat(confirmAt(coverage, 610)).containsExactly(599L, 609L);
   }
 
   @Test

@@ -97,8 +97,12 @@ final class KeaCheckerTest {
                     .equals(broken));
   }
 
+  // CONFIG describes a pair, because the checks of kea-ha need one.
   private KeaChecker csv(Path file, KeaRequirement... accepted) {
-    return checker(new LeaseFileChecks(file, environment), accepted);
+    return checker(
+        new LeaseFileChecks(file, environment),
+        Stream.concat(Stream.of(KeaRequirement.HA_PARTNER), Stream.of(accepted))
+            .toArray(KeaRequirement[]::new));
   }
 
   private KeaChecker ha(long updates, URI... urls) {
@@ -117,6 +121,34 @@ final class KeaCheckerTest {
 
     assertThat(names(checker)).isEmpty();
     assertThat(checker.isLeaseFileConfirmed()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "load-balancing, secondary, server a has a load-balancing partner",
+    "hot-standby, primary, server a has a hot-standby partner",
+    "hot-standby, standby, server a has a hot-standby partner",
+    "passive-backup, backup, server a is only a backup",
+    "passive-backup, primary, ''"
+  })
+  void leaseFile_failsIfAnotherServerCanTakeOver(String mode, String role, String problem)
+      throws Exception {
+    Files.writeString(
+        config,
+        CONFIG
+            .replace("load-balancing", mode)
+            .replace(
+                "\"peers\": [", "\"peers\": [ { \"name\": \"a\", \"role\": \"" + role + "\" },"));
+
+    assertThat(checker(new LeaseFileChecks(leases, environment)).check())
+        .hasSize(problem.isEmpty() ? 0 : 1)
+        .allSatisfy(
+            finding -> {
+              assertThat(finding.getName()).isEqualTo("ha-partner");
+              assertThat(finding.getMessage()).startsWith(problem).contains("kea-ha");
+              assertThat(finding.getHidesLeases()).isFalse();
+            });
+    assertThat(names(csv(leases))).isEmpty();
   }
 
   // In the second column, & stands for the first.

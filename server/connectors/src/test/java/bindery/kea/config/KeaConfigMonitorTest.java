@@ -122,6 +122,29 @@ final class KeaConfigMonitorTest {
   }
 
   @Test
+  void stoppedServerOfAPair_missesUpdates() throws Exception {
+    String pair =
+        RIGHT
+            + ", 'hooks-libraries': [{'library': 'libdhcp_ha.so', 'parameters': {'high-availability': [{'mode': 'hot-standby'}]}}]";
+    writeFile(pair);
+    serve(pair);
+    KeaConfigMonitor withSocket = monitor(Optional.of(directory.resolve("socket")));
+    KeaChecker pairChecker = checker(withSocket);
+    assertThat(pairChecker.check()).singleElement().matches(each -> !each.getMissesUpdates());
+    long respondedMillis = withSocket.respondedMillis();
+    assertThat(respondedMillis).isPositive();
+
+    kea.close();
+    nanos += Duration.ofMinutes(1).toNanos();
+
+    assertThat(pairChecker.check())
+        .filteredOn(Finding::getMissesUpdates)
+        .extracting(Finding::getName)
+        .containsExactly("control-socket");
+    assertThat(withSocket.respondedMillis()).isEqualTo(respondedMillis);
+  }
+
+  @Test
   void socketInTheFile_showsTheRunningServerUntilItReloads() throws Exception {
     serve(RIGHT + ", 'lease-database': {'persist': false}");
     assertThat(runFor(0)).containsExactly("memfile");
