@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /** Checks that Kea sends its updates to the HA feeder, and lets the feeder read its leases. */
@@ -27,8 +28,7 @@ public final class HaPeerChecks extends FeederChecks {
   private final FeederTlsFiles tlsFiles;
   private final LongSupplier updateCount;
 
-  // The update count when each server's mismatch appeared. Earlier updates prove nothing about it.
-  private final Map<String, Long> updatesBeforeTlsMismatch = new HashMap<>();
+  private final Map<String, UpdateEvidence> evidenceByServer = new HashMap<>();
 
   /**
    * Creates the checks.
@@ -88,7 +88,7 @@ public final class HaPeerChecks extends FeederChecks {
       problems.put(KeaRequirement.HA_LISTENER, server + " opens no HA listener");
     }
     HaTlsChecks tls = new HaTlsChecks(relationship, tlsFiles);
-    checkFeederPeer(relationship, server, tls)
+    checkFeederPeer(relationship, server, tls, settings.isLoaded())
         .ifPresent(problem -> problems.put(KeaRequirement.BACKUP_PEER, problem));
     Set<String> readProblems = new LinkedHashSet<>();
     keaUrls.forEach(url -> tls.checkReads(url, hasListener).ifPresent(readProblems::add));
@@ -97,28 +97,36 @@ public final class HaPeerChecks extends FeederChecks {
     }
   }
 
-  private Optional<String> checkFeederPeer(JsonNode relationship, String server, HaTlsChecks tls) {
+  private Optional<String> checkFeederPeer(
+      JsonNode relationship, String server, HaTlsChecks tls, boolean isLoaded) {
     int listenPort = listenAddress.getPort();
     List<JsonNode> peersOnPort = new ArrayList<>();
-    boolean hasBackup = false;
+    Set<String> backupUrls = new TreeSet<>();
     for (JsonNode peer : relationship.path("peers")) {
-      boolean isBackup = peer.path("role").asText().equals("backup");
-      hasBackup |= isBackup;
-      if (isBackup && peer.path("url").asText().matches(".*:" + listenPort + "(/.*)?")) {
-        peersOnPort.add(peer);
+      if (peer.path("role").asText().equals("backup")) {
+        String url = peer.path("url").asText();
+        backupUrls.add(url);
+        if (url.matches(".*:" + listenPort + "(/.*)?")) {
+          peersOnPort.add(peer);
+        }
       }
     }
+    Optional<String> tlsMismatch = tls.checkUpdates(peersOnPort, listenAddress);
+    Optional<String> problem =
+        peersOnPort.isEmpty()
+            ? Optional.of(server + " has no backup peer on port " + listenPort)
+            : tlsMismatch;
     // A proxy or a container can map the port or terminate TLS, which an update proves.
-    long updates = updateCount.getAsLong();
-    Optional<String> mismatch = tls.checkUpdates(peersOnPort, listenAddress);
-    if (mismatch.isPresent()) {
-      long updatesBefore = updatesBeforeTlsMismatch.computeIfAbsent(server, unused -> updates);
-      return updates > updatesBefore ? Optional.empty() : mismatch;
-    }
-    updatesBeforeTlsMismatch.remove(server);
-    return !peersOnPort.isEmpty() || (hasBackup && updates > 0)
-        ? Optional.empty()
-        : Optional.of(server + " has no backup peer on port " + listenPort);
+    String setting = backupUrls + " " + tlsMismatch.isPresent();
+    String token = activityToken();
+    boolean hasUpdate =
+        evidenceByServer
+            .computeIfAbsent(
+                server,
+                unused ->
+                    new UpdateEvidence(setting, tlsMismatch.isPresent() ? token : "0", isLoaded))
+            .update(setting, token, isLoaded);
+    return hasUpdate && !backupUrls.isEmpty() ? Optional.empty() : problem;
   }
 
   private static boolean acceptsConnections(URI url) {

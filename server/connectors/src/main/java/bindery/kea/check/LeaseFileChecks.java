@@ -12,6 +12,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the lease file that Kea writes, and checks that the feeder gets all leases from it. */
 public final class LeaseFileChecks extends FeederChecks {
@@ -20,6 +21,10 @@ public final class LeaseFileChecks extends FeederChecks {
   private final File file;
   private final Map<String, String> environment;
   private final String initialToken;
+  private @Nullable FirstPath first;
+
+  /** The path in the first configuration that was checked, and the evidence for it. */
+  private record FirstPath(File path, UpdateEvidence evidence) {}
 
   public LeaseFileChecks(Path file, Map<String, String> environment) {
     this.file = file.toFile();
@@ -86,24 +91,35 @@ public final class LeaseFileChecks extends FeederChecks {
       return;
     }
     settings.describePartner().ifPresent(text -> problems.put(KeaRequirement.HA_PARTNER, text));
-    if (isOtherFile(configured)) {
+    if (isOtherFile(configured, settings.isLoaded())) {
       problems.put(
           KeaRequirement.LEASE_FILE, "Kea writes " + configured + ", but the feeder reads " + file);
     }
   }
 
-  private boolean isOtherFile(File configured) {
+  private boolean isOtherFile(File configured, boolean isLoaded) {
     File keas = resolveLinks(configured);
     File own = resolveLinks(file);
+    boolean writesOwn = isKnownToWriteOwnFile(keas, isLoaded);
     if (keas.equals(own)) {
       return false;
     }
     if (!configured.getName().equals(file.getName()) && !keas.getName().equals(own.getName())) {
       return true;
     }
-    // A container sees the file in another directory. So that counts only if the feeder's file is
-    // idle, and Kea's path has a newer one.
-    return keas.lastModified() > own.lastModified() && activityToken().equals(initialToken);
+    // A container sees the same file in another directory. On this host, Kea's path then has no
+    // file, an outdated one, or that of another server.
+    return keas.lastModified() > own.lastModified() && !writesOwn;
+  }
+
+  // After the path has changed, a write to the feeder's file proves nothing. Kea keeps writing its
+  // old file until it loads the new path, and the feeder cannot always see when that happens.
+  private boolean isKnownToWriteOwnFile(File keas, boolean isLoaded) {
+    if (first == null) {
+      first = new FirstPath(keas, new UpdateEvidence(keas.getPath(), initialToken, isLoaded));
+    }
+    return keas.equals(first.path())
+        && first.evidence().update(keas.getPath(), activityToken(), isLoaded);
   }
 
   private static File resolveLinks(File path) {

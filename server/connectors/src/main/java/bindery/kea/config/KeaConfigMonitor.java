@@ -149,6 +149,7 @@ public final class KeaConfigMonitor {
         current,
         needsInstalledVersion ? installed.version() : serverVersion,
         fileChangedMillis,
+        loadedMillis() >= fileChangedMillis.orElse(0),
         error.isPresent() ? BackupAck.UNKNOWN : backupAck(),
         findProblems(error),
         error,

@@ -12,6 +12,8 @@ import java.util.OptionalLong;
  * @param version Kea's version; empty if it is unknown
  * @param fileChangedMillis when the file changed, in milliseconds since 1970; empty if the
  *     configuration is from the running server
+ * @param isLoaded whether the configuration is from the running server, or Kea has started or
+ *     reloaded since the file changed
  * @param problems what is wrong with the file or the control socket
  * @param error why the configuration is missing or outdated
  * @param serverFailure why the running server could not be read
@@ -20,11 +22,12 @@ public record KeaConfigState(
     Optional<KeaConfig> config,
     String version,
     OptionalLong fileChangedMillis,
+    boolean isLoaded,
     BackupAck backupAck,
     Map<KeaRequirement, String> problems,
     Optional<String> error,
     Optional<IOException> serverFailure) {
   public Optional<KeaSettings> settings() {
-    return config.map(known -> new KeaSettings(known, version));
+    return config.map(known -> new KeaSettings(known, version, isLoaded));
   }
 }

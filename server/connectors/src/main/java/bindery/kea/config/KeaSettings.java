@@ -18,11 +18,18 @@ public final class KeaSettings {
 
   private final KeaConfig config;
   private final String version;
+  private final boolean isLoaded;
 
   /** The version is one such as 3.0.4, or empty if it is unknown. */
-  KeaSettings(KeaConfig config, String version) {
+  KeaSettings(KeaConfig config, String version, boolean isLoaded) {
     this.config = config;
     this.version = version;
+    this.isLoaded = isLoaded;
+  }
+
+  /** Returns whether Kea is known to run these settings. If not, it may still run older ones. */
+  public boolean isLoaded() {
+    return isLoaded;
   }
 
   public JsonNode global() {

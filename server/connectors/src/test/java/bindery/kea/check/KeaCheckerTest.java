@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -294,6 +295,91 @@ final class KeaCheckerTest {
     Files.setLastModifiedTime(other, FileTime.fromMillis(2_000));
     assertThat(names(checker)).isEmpty();
     assertThat(names(csv(Files.createSymbolicLink(directory.resolve("link"), leases)))).isEmpty();
+  }
+
+  private static void writeAt(Path file, long second) throws IOException {
+    Files.createDirectories(file.getParent());
+    Files.setLastModifiedTime(Files.writeString(file, ""), FileTime.fromMillis(second * 1_000));
+  }
+
+  private Path configureLeaseFileIn(String name) throws IOException {
+    Path file = directory.resolve(name).resolve("kea-leases6.csv");
+    edit("\"memfile\"", "&, \"name\": \"" + file + "\"");
+    return file;
+  }
+
+  @Test
+  void leaseFileMovesToAnotherDirectory_isAFinding_evenIfKeaLoadsThePathLater() throws Exception {
+    KeaChecker checker = csv(leases);
+    writeAt(leases, 1);
+    assertThat(names(checker)).isEmpty();
+
+    Path moved = configureLeaseFileIn("new");
+    assertThat(names(checker)).isEmpty();
+    writeAt(leases, 2);
+    assertThat(names(checker)).isEmpty();
+
+    writeAt(moved, 3);
+    assertThat(names(checker)).containsExactly("lease-file");
+  }
+
+  @Test
+  void feederStartsBeforeKeaLoadsTheNewDirectory_isAFindingAfterTheLoad() throws Exception {
+    Path moved = configureLeaseFileIn("new");
+    KeaChecker checker = csv(leases);
+    writeAt(leases, 1);
+    assertThat(names(checker)).isEmpty();
+
+    reloadKea();
+    writeAt(moved, 2);
+    assertThat(names(checker)).containsExactly("lease-file");
+  }
+
+  @Test
+  void keaMovesIntoAContainer_hasNoFinding() throws Exception {
+    KeaChecker checker = csv(leases);
+    writeAt(leases, 2);
+    assertThat(names(checker)).isEmpty();
+
+    Path inContainer = configureLeaseFileIn("container");
+    reloadKea();
+    assertThat(names(checker)).isEmpty();
+    writeAt(inContainer, 1); // left on the host by an earlier installation
+    assertThat(names(checker)).isEmpty();
+  }
+
+  @Test
+  void containerPathHasAnotherServersFile_hasNoFindingAfterAReload() throws Exception {
+    Path other = configureLeaseFileIn("host");
+    reloadKea();
+    KeaChecker checker = csv(leases);
+    writeAt(leases, 1);
+    writeAt(other, 2);
+    assertThat(names(checker)).isEmpty();
+
+    Files.writeString(config, Files.readString(config).replace("modems", "routers"));
+    assertThat(names(checker)).isEmpty();
+    reloadKea();
+    assertThat(names(checker)).isEmpty();
+  }
+
+  @Test
+  void backupPeerGetsAnotherPort_isOverruledOnlyByUpdatesAfterTheReload() throws Exception {
+    AtomicLong updates = new AtomicLong(1);
+    KeaChecker checker =
+        checker(
+            new HaPeerChecks(
+                new InetSocketAddress(8_765), List.of(), FeederTlsFiles.NONE, updates::get));
+    assertThat(names(checker)).isEmpty();
+
+    edit("8765", "18765");
+    assertThat(names(checker)).containsExactly("backup-peer");
+    updates.incrementAndGet();
+    reloadKea();
+    assertThat(names(checker)).containsExactly("backup-peer");
+
+    updates.incrementAndGet();
+    assertThat(names(checker)).isEmpty();
   }
 
   @Test

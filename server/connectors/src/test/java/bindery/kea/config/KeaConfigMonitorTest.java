@@ -134,7 +134,7 @@ final class KeaConfigMonitorTest {
     long respondedMillis = withSocket.respondedMillis();
     assertThat(respondedMillis).isPositive();
 
-    kea.close();
+    Files.delete(directory.resolve("socket"));
     nanos += Duration.ofMinutes(1).toNanos();
 
     assertThat(pairChecker.check())
@@ -371,7 +371,7 @@ final class KeaConfigMonitorTest {
 
     KeaConfig config = KeaConfigParser.parseFile(file, path -> {}, 1);
     Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
-    new KeaSettings(config, "3.0.4").check(problems);
+    new KeaSettings(config, "3.0.4", /* isLoaded= */ true).check(problems);
 
     assertThat(problems).containsOnlyKeys(KeaRequirement.CONFIG_SIZE);
     KeaConfigLinks links = KeaConfigReader.read(config, "kea");
