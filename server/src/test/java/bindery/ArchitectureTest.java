@@ -17,6 +17,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
 import bindery.store.row.ClientLine;
 import bindery.store.row.EncodedClientData;
+import bindery.store.row.LeaseDescription;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -236,6 +237,7 @@ final class ArchitectureTest {
                               BindingState.class,
                               ClientLine.class,
                               StoredLease.class,
+                              LeaseDescription.class,
                               EncodedClientData.class,
                               UnchangedDetector.class))));
 

@@ -273,7 +273,7 @@ final class HistoryReport {
                         period.binding().client(), period.hardwareAddress(), period.relayData())
                     .format(period.relayIds(), period.remoteIds())
                     .setLink(snapshot.linkName(period.binding().link()))
-                    .setHostname(period.hostname()))
+                    .setHostname(period.description().hostname()))
             .setSince(DhcpTime.toUnixSeconds(period.since()))
             .setMayStartEarlier(timeline.mayStartEarlier(period))
             .setEnd(end)

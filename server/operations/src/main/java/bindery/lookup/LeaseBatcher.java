@@ -97,8 +97,9 @@ final class LeaseBatcher {
               .setLink(snapshot.linkName(binding.key().link()))
               .build();
     }
-    if (!lastHolder.getHostname().equals(lease.hostname())) {
-      lastHolder = lastHolder.toBuilder().setHostname(lease.hostname()).build();
+    String hostname = lease.description().hostname();
+    if (!lastHolder.getHostname().equals(hostname)) {
+      lastHolder = lastHolder.toBuilder().setHostname(hostname).build();
     }
     FoundLease.Builder found =
         FoundLease.newBuilder()
@@ -142,7 +143,7 @@ final class LeaseBatcher {
     return ServerData.newBuilder()
         .setRelayData(ByteString.copyFrom(binding.relayData().toArray()))
         .setSubnetId(details.subnetId())
-        .setPoolId(details.stored().poolId())
+        .setPoolId(details.stored().description().poolId())
         .setHardwareAddress(
             HexFormat.ofDelimiter(":").formatHex(binding.hardwareAddress().toArray()));
   }

@@ -191,7 +191,7 @@ final class LeaseSearch {
             period.remoteIds(),
             List.of()),
         new StoredLease(
-            period.lease(), period.until(), period.until(), period.cltt(), 0, period.hostname()));
+            period.lease(), period.until(), period.until(), period.cltt(), period.description()));
   }
 
   private boolean matches(List<SearchKey> candidates, BindingDetails binding, StoredLease lease) {

@@ -62,7 +62,8 @@ final class PartialValue implements SearchKey.Scanned {
 
   @Override
   public boolean matches(BindingDetails binding, StoredLease lease) {
-    if (isIn(lease.hostname()) || binding.remoteIds().stream().anyMatch(this::isInRemoteId)) {
+    if (isIn(lease.description().hostname())
+        || binding.remoteIds().stream().anyMatch(this::isInRemoteId)) {
       return true;
     }
     ClientIdentifiers client = ClientIdentifiers.of(binding);

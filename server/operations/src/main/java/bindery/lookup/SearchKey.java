@@ -281,7 +281,7 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      String stored = normalize(lease.hostname());
+      String stored = normalize(lease.description().hostname());
       return stored.equals(name) || (name.indexOf('.') < 0 && stored.startsWith(name + "."));
     }
 

@@ -227,8 +227,8 @@ final class WatchStream {
             .setCltt(DhcpTime.toUnixSeconds(state.lease().cltt()))
             .setPreferredEnd(toUnixExpiry(state.lease().preferredEnd()))
             .setValidEnd(toUnixExpiry(state.lease().validEnd()))
-            .setPoolId(state.lease().poolId())
-            .setHostname(state.lease().hostname())
+            .setPoolId(state.lease().description().poolId())
+            .setHostname(state.lease().description().hostname())
             .setHardwareAddress(ByteString.copyFrom(state.hardwareAddress().toArray()));
     state.relayIds().forEach(id -> lease.addRelayIds(ByteString.copyFrom(id.octets().toArray())));
     state.remoteIds().forEach(id -> lease.addRemoteIds(ByteString.copyFrom(id.octets().toArray())));

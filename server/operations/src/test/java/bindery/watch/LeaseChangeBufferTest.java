@@ -10,6 +10,7 @@ import bindery.query.QueryStoreFixture;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
+import bindery.store.row.LeaseDescription;
 import bindery.store.row.StoredLease;
 import java.util.List;
 import java.util.Objects;
@@ -23,8 +24,10 @@ import org.junit.jupiter.api.Test;
 
 final class LeaseChangeBufferTest {
   private static final LeaseKey LEASE = LeaseKey.ofAddress(Ipv6Address.parse("2001:db8::1"));
-  private static final StoredLease FIRST = new StoredLease(LEASE, 100, 200, 1, 0, "");
-  private static final StoredLease LATER = new StoredLease(LEASE, 150, 250, 51, 0, "");
+  private static final StoredLease FIRST =
+      new StoredLease(LEASE, 100, 200, 1, LeaseDescription.EMPTY);
+  private static final StoredLease LATER =
+      new StoredLease(LEASE, 150, 250, 51, LeaseDescription.EMPTY);
 
   private final LeaseChangeBuffer history = new LeaseChangeBuffer(4);
 
@@ -83,7 +86,7 @@ final class LeaseChangeBufferTest {
   void overflow_compactsWholeEntries() throws Exception {
     history.begin(0, 0);
     LeaseKey second = LeaseKey.ofAddress(Ipv6Address.parse("2001:db8::2"));
-    StoredLease other = new StoredLease(second, 100, 200, 1, 0, "");
+    StoredLease other = new StoredLease(second, 100, 200, 1, LeaseDescription.EMPTY);
     history.onApplied(1, 1, List.of(change(1, List.of(), List.of(FIRST, other))));
     for (int revision = 2; revision <= 4; revision++) {
       history.onApplied(revision, revision, List.of(change(revision, List.of(), List.of(FIRST))));

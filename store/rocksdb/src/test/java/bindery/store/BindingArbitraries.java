@@ -10,6 +10,7 @@ import bindery.model.RemoteId;
 import bindery.store.model.LinkHint;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.LeaseDescription;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import java.util.List;
@@ -116,8 +117,8 @@ public final class BindingArbitraries {
                     longs[2],
                     sources,
                     (Bytes) rest[0],
-                    longs[3],
-                    ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x"),
+                    new LeaseDescription(
+                        longs[3], ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x")),
                     longs[0] % 2 == 0 ? longs[1] : longs[0],
                     longs[2] % 2 == 0,
                     longs[3] % 2 == 0));

@@ -13,6 +13,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
+import bindery.store.row.LeaseDescription;
 import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
@@ -62,8 +63,7 @@ public final class StoreSamples {
         1,
         List.of(new LeaseSource(1, 0)),
         Bytes.EMPTY,
-        0,
-        "",
+        LeaseDescription.EMPTY,
         0,
         false,
         false);

@@ -136,9 +136,9 @@ public final class HistoryWriter {
             .setCltt(DhcpTime.toUnixSeconds(cltt))
             .setReason(
                 lease.validEnd() < endTime && !isUncertain ? LeasePeriod.Reason.EXPIRED : reason)
-            .setHostname(lease.hostname())
             .setSource(rules.recordsPeriodSource() ? lease.firstSource() : 0)
             .setLineAssumed(lease.isLineAssumed());
+    lease.description().writeToPeriod(period);
     if (lease.cltt() < Math.min(earliest, until - 1) && holds.isInDoubt(lease)) {
       period.setCertainUntil(DhcpTime.toUnixSeconds(lease.cltt()));
     } else if (isUncertain) {

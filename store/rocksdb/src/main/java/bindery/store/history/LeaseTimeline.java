@@ -7,6 +7,7 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ClientLine;
+import bindery.store.row.LeaseDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -59,6 +60,7 @@ public record LeaseTimeline(
    *
    * @param relayData the data of OPTION_LQ_RELAY_DATA from the last relayed exchange; empty if
    *     there was none
+   * @param description only the fields that the history records
    * @param source the oldest source that held the lease; empty if it was not recorded
    * @param otherSources the others; ended periods have them from level 9 on
    * @param lifetime the last valid lifetime in seconds; known only if there are other sources
@@ -77,7 +79,7 @@ public record LeaseTimeline(
       List<RemoteId> remoteIds,
       Bytes relayData,
       Bytes hardwareAddress,
-      String hostname,
+      LeaseDescription description,
       String source,
       List<String> otherSources,
       long lifetime,
@@ -106,7 +108,7 @@ public record LeaseTimeline(
           remoteIds,
           relayData,
           hardwareAddress,
-          hostname,
+          description,
           source,
           otherSources,
           lifetime,

@@ -24,6 +24,7 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.Keys;
+import bindery.store.row.LeaseDescription;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.SourceClocks;
 import bindery.store.scan.BindingSelector;
@@ -390,7 +391,7 @@ public final class TimelineReader {
     long octets =
         period.remoteIds().stream().mapToLong(id -> id.octets().size()).sum()
             + period.relayData().size()
-            + period.hostname().length();
+            + period.description().textLength();
     return PERIOD_OVERHEAD_BYTES + 3 * octets;
   }
 
@@ -446,7 +447,7 @@ public final class TimelineReader {
                 List.copyOf(former.remoteIds()),
                 Bytes.wrap(record.getRelayData().toByteArray()),
                 Bytes.wrap(record.getHardwareAddress().toByteArray()),
-                period.getHostname(),
+                LeaseDescription.ofPeriod(period),
                 coverage.name(period.getSource()),
                 coverage.names(period.getOtherSourcesList()),
                 period.getLifetime(),
@@ -500,7 +501,7 @@ public final class TimelineReader {
             binding.remoteIds(),
             binding.relayData(),
             binding.hardwareAddress(),
-            lease.hostname(),
+            lease.description().inHistory(),
             coverage.name(lease.firstSource()),
             coverage.names(HistoryWriter.otherSources(lease)),
             HistoryWriter.lifetime(lease),

@@ -38,7 +38,7 @@ import java.util.OptionalLong;
  *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)
  *               count(varint) *( source(varint) generation(varint) )
- *               pool-id(varint) size(varint) hostname
+ *               description                            ; {@link LeaseDescription}
  * hint        = parts(1)                               ; 01 name, 02 subnet, 04 link-address
  *               [ size(varint) name ] [ source(varint) subnet-id(varint) ] [ link-address(16) ]
  * signed      = varint, zigzag
@@ -58,7 +58,8 @@ public final class BindingCodec {
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
-  private static final int TEXT_MAX = 0xffff;
+
+  static final int TEXT_MAX = 0xffff;
 
   private BindingCodec() {}
 
@@ -124,7 +125,7 @@ public final class BindingCodec {
     for (LeaseSource source : lease.sources()) {
       out.varint(Integer.toUnsignedLong(source.id())).varint(source.generation());
     }
-    out.varint(lease.poolId()).lengthPrefixed(lease.hostname().getBytes(StandardCharsets.UTF_8));
+    lease.description().write(out);
   }
 
   private static void writeHint(LinkHint hint, RowEncoder out) {
@@ -241,8 +242,7 @@ public final class BindingCodec {
                   sequence,
                   sources,
                   inner,
-                  in.varint(),
-                  in.text(TEXT_MAX))
+                  LeaseDescription.read(in))
               .withLineAssumed((flags & LINE_ASSUMED) != 0)
               .withEndDisputed((flags & END_DISPUTED) != 0));
     }
@@ -276,8 +276,7 @@ public final class BindingCodec {
         return OptionalLong.empty();
       }
       common = shift;
-      in.skipVarints(1); // pool-id
-      in.skipLengthPrefixed(); // hostname
+      LeaseDescription.skip(in);
     }
     return OptionalLong.of(common);
   }

@@ -14,7 +14,6 @@ import bindery.store.model.LinkHint;
 import bindery.store.model.RejectedItemException;
 import bindery.v1.RejectReason;
 import com.google.protobuf.ByteString;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,8 +70,7 @@ public record DecodedExchange(
       Bytes options,
       Lease.EndReason reason,
       boolean isReasonAssumed,
-      long poolId,
-      String hostname,
+      LeaseDescription description,
       boolean isRegistered,
       long endedAt,
       OptionalLong expectedVersion) {
@@ -195,12 +193,7 @@ public record DecodedExchange(
       throw tooLong(
           RejectReason.BAD_OPTIONS, "lease options", lease.getOptions(), LeaseRecord.OPTIONS_MAX);
     }
-    if (lease.getHostname().getBytes(StandardCharsets.UTF_8).length > LeaseRecord.HOSTNAME_MAX) {
-      throw new RejectedItemException(
-          RejectReason.MALFORMED_ITEM,
-          "the hostname of %s is too long (expected at most %s bytes)"
-              .formatted(key, LeaseRecord.HOSTNAME_MAX));
-    }
+    LeaseDescription description = LeaseDescription.decode(lease, key);
     return new DecodedLease(
         lease.getOperation(),
         key,
@@ -211,8 +204,7 @@ public record DecodedExchange(
         bytes(lease.getOptions()),
         lease.getEndReason(),
         lease.getEndReasonAssumed(),
-        lease.getPoolId(),
-        lease.getHostname(),
+        description,
         lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS,
         lease.getEndedAt() == 0 ? 0 : DhcpTime.ofUnixSeconds(lease.getEndedAt()),
         lease.hasExpectedVersion()

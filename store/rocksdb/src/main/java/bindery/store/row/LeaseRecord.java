@@ -3,7 +3,6 @@ package bindery.store.row;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
-import bindery.model.UpdateLimits;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LeaseTimes;
 import bindery.store.model.LinkHint;
@@ -25,8 +24,6 @@ import java.util.List;
  * @param sources the sources that hold it, by ascending id
  * @param options the encoded options inside the IA Address or IA Prefix option, at most {@value
  *     #OPTIONS_MAX} octets
- * @param poolId the server's pool, unsigned; 0 if not reported
- * @param hostname at most 255 bytes of UTF-8; empty if not reported
  * @param since the first known time at which this client held it at this location; equal to {@code
  *     cltt} below level 4
  * @param isLineAssumed true if no exchange since then had relay data, so that the binding's line is
@@ -46,14 +43,11 @@ public record LeaseRecord(
     long sequence,
     List<LeaseSource> sources,
     Bytes options,
-    long poolId,
-    String hostname,
+    LeaseDescription description,
     long since,
     boolean isLineAssumed,
     boolean isEndDisputed) {
   static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
-
-  static final int HOSTNAME_MAX = UpdateLimits.HOSTNAME_BYTES_MAX;
 
   /** An upper bound for the size of one source in a binding's row. */
   public static final long SOURCE_BYTES = 15;
@@ -85,8 +79,7 @@ public record LeaseRecord(
       long sequence,
       List<LeaseSource> sources,
       Bytes options,
-      long poolId,
-      String hostname) {
+      LeaseDescription description) {
     return new LeaseRecord(
         key,
         iaid,
@@ -99,8 +92,7 @@ public record LeaseRecord(
         sequence,
         sources,
         options,
-        poolId,
-        hostname,
+        description,
         times.since,
         false,
         false);
@@ -121,8 +113,7 @@ public record LeaseRecord(
         origin.sequence(),
         sources,
         lease.options(),
-        lease.poolId(),
-        lease.hostname());
+        lease.description());
   }
 
   /**
@@ -143,9 +134,8 @@ public record LeaseRecord(
     for (LeaseSource source : sources) {
       out.u32(source.id()).u64(source.generation());
     }
-    out.lengthPrefixed(options)
-        .u64(poolId)
-        .lengthPrefixed(hostname.getBytes(StandardCharsets.UTF_8));
+    out.lengthPrefixed(options);
+    description.writeForHash(out);
     if (since != cltt) {
       out.u64(since);
     }
@@ -190,8 +180,7 @@ public record LeaseRecord(
         sequence,
         sources,
         options,
-        poolId,
-        hostname,
+        description,
         since,
         isLineAssumed,
         isEndDisputed);
@@ -211,8 +200,7 @@ public record LeaseRecord(
         && hint.equals(other.hint)
         && feeder == other.feeder
         && options.equals(other.options)
-        && poolId == other.poolId
-        && hostname.equals(other.hostname)
+        && description.equals(other.description)
         && isLineAssumed == other.isLineAssumed
         && isEndDisputed == other.isEndDisputed;
   }
@@ -231,21 +219,21 @@ public record LeaseRecord(
         sequence,
         newSources,
         options,
-        poolId,
-        hostname,
+        description,
         newSince,
         isAssumed,
         isDisputed);
   }
 
   public long maxEncodedSize() {
-    return maxEncodedSize(options, hostname, hint.name(), sources.size());
+    return maxEncodedSize(options, description, hint.name(), sources.size());
   }
 
-  public static long maxEncodedSize(Bytes options, String hostname, String linkName, int sources) {
+  public static long maxEncodedSize(
+      Bytes options, LeaseDescription description, String linkName, int sources) {
     return FIXED_BYTES
         + options.size()
-        + CHARACTER_BYTES * (long) (hostname.length() + linkName.length())
+        + CHARACTER_BYTES * (long) (description.textLength() + linkName.length())
         + SOURCE_BYTES * sources;
   }
 

@@ -9,18 +9,11 @@ import bindery.model.LeaseKey;
  * @param preferredEnd not after {@code validEnd}
  * @param validEnd the lease is live before this time
  * @param cltt the time of the client's last exchange about it
- * @param poolId the server's pool, unsigned; 0 if not reported
- * @param hostname empty if not reported
  */
 public record StoredLease(
-    LeaseKey key, long preferredEnd, long validEnd, long cltt, long poolId, String hostname) {
+    LeaseKey key, long preferredEnd, long validEnd, long cltt, LeaseDescription description) {
   public static StoredLease of(LeaseRecord lease) {
     return new StoredLease(
-        lease.key(),
-        lease.preferredEnd(),
-        lease.validEnd(),
-        lease.cltt(),
-        lease.poolId(),
-        lease.hostname());
+        lease.key(), lease.preferredEnd(), lease.validEnd(), lease.cltt(), lease.description());
   }
 }

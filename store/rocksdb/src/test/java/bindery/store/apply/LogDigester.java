@@ -106,8 +106,13 @@ final class LogDigester implements ChangeListener {
     for (StoredLease lease : state.storedLeases()) {
       add(events, lease.key().kind().code(), lease.key().prefix().length());
       add(events, lease.key().prefix().address().toArray());
-      add(events, lease.preferredEnd(), lease.validEnd(), lease.cltt(), lease.poolId());
-      add(events, lease.hostname().getBytes(UTF_8));
+      add(
+          events,
+          lease.preferredEnd(),
+          lease.validEnd(),
+          lease.cltt(),
+          lease.description().poolId());
+      add(events, lease.description().hostname().getBytes(UTF_8));
     }
   }
 

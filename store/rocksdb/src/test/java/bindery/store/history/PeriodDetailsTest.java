@@ -31,7 +31,7 @@ final class PeriodDetailsTest extends TimelineTestBase {
 
   private List<String> details(long time) {
     return timeline(IN_P, time, time).periods().stream()
-        .map(period -> period.hardwareAddress().hex() + " " + period.hostname())
+        .map(period -> period.hardwareAddress().hex() + " " + period.description().hostname())
         .toList();
   }
 

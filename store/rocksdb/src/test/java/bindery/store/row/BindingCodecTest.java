@@ -59,8 +59,7 @@ class BindingCodecTest {
             -1,
             List.of(new LeaseSource(-1, -1)),
             Bytes.wrap(new byte[LeaseRecord.OPTIONS_MAX]),
-            -1,
-            "\uffff".repeat(255),
+            new LeaseDescription(-1, "\uffff".repeat(255)),
             Long.MAX_VALUE / 4,
             true,
             true);
@@ -111,8 +110,7 @@ class BindingCodecTest {
             5,
             List.of(new LeaseSource(2, 1)),
             Bytes.EMPTY,
-            0,
-            "",
+            LeaseDescription.EMPTY,
             256,
             false,
             false);

@@ -28,8 +28,7 @@ final class LeaseHashTest {
           4,
           List.of(new LeaseSource(1, 2)),
           Bytes.parseHex("01"),
-          5,
-          "host",
+          new LeaseDescription(5, "host"),
           90,
           false,
           false);

@@ -59,8 +59,7 @@ public final class RowSeeds {
         5,
         List.of(new LeaseSource(2, 1)),
         Bytes.EMPTY,
-        0,
-        "cpe",
+        new LeaseDescription(0, "cpe"),
         end == Long.MAX_VALUE ? 500 : 1_000,
         false,
         false);

@@ -112,7 +112,8 @@ final class ExchangeSizeCheck {
             ? 1
             : decision.existing().sources().size() + newSources(decision.existing());
     long bytes =
-        LeaseRecord.maxEncodedSize(lease.options(), lease.hostname(), exchange.linkName(), sources);
+        LeaseRecord.maxEncodedSize(
+            lease.options(), lease.description(), exchange.linkName(), sources);
     growth.isPut = true;
     growth.leases += existing == null ? 1 : 0;
     growth.bytes += Math.max(0, bytes - (existing == null ? 0 : existing.maxEncodedSize()));

@@ -169,7 +169,7 @@ record LeaseArbiter(
         && binding != null
         && stored.isLive(order.slowerNow())
         && (stored.iaid() != update.iaid()
-            || !stored.hostname().equals(update.hostname())
+            || stored.description().allowsCorrectionTo(update.description())
             || (exchange.relayed()
                 && !binding.hasRelaysOf(exchange)
                 && !ClientLine.of(binding).isSamePath(ClientLine.of(exchange))));

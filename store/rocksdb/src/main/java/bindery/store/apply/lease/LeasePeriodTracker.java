@@ -155,7 +155,8 @@ final class LeasePeriodTracker {
 
   private boolean changesDetails(
       BindingRecord binding, LeaseRecord existing, BindingKey target, LeaseRecord lease) {
-    return (rules.recordsDetailChanges() && !existing.hostname().equals(lease.hostname()))
+    return (rules.recordsDetailChanges()
+            && existing.description().endsPeriodOnChangeTo(lease.description()))
         || changesDetails(binding, overlay.binding(target));
   }
 
