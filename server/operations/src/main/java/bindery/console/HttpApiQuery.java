@@ -1,12 +1,17 @@
 package bindery.console;
 
+import bindery.lookup.SearchField;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -17,20 +22,18 @@ import java.util.stream.Stream;
  * variable in a script would change the question, and could name the wrong subscriber.
  */
 final class HttpApiQuery {
-  private static final List<String> HISTORY_KEYS =
-      List.of("q", "remote_id", "interface_id", "subscriber_id", "hostname");
-  private static final List<String> LEASE_KEYS =
-      Stream.concat(HISTORY_KEYS.stream(), Stream.of("match", "relay")).toList();
+  private static final Map<String, SearchField> HISTORY_KEYS = byParameter(SearchField::isExact);
+  private static final Map<String, SearchField> LEASE_KEYS = byParameter(field -> true);
 
   // More than any valid request has, so a request that reaches the limit is refused anyway.
   private static final int PARAMETERS_MAX = 64;
 
-  private final List<String> keys;
+  private final Map<String, SearchField> keys;
   private final Map<String, String> values = new HashMap<>();
 
-  private HttpApiQuery(String query, List<String> keys, String... options) {
+  private HttpApiQuery(String query, Map<String, SearchField> keys, String... options) {
     this.keys = keys;
-    List<String> known = Stream.concat(keys.stream(), Stream.of(options)).toList();
+    List<String> known = Stream.concat(keys.keySet().stream(), Stream.of(options)).toList();
     decode(query)
         .forEach(
             (name, given) -> {
@@ -46,6 +49,16 @@ final class HttpApiQuery {
               }
               values.put(name, given.get(0));
             });
+  }
+
+  private static Map<String, SearchField> byParameter(Predicate<SearchField> isOffered) {
+    Map<String, SearchField> fields = new LinkedHashMap<>();
+    for (SearchField field : SearchField.values()) {
+      if (isOffered.test(field)) {
+        field.httpParameter().ifPresent(name -> fields.put(name, field));
+      }
+    }
+    return Collections.unmodifiableMap(fields);
   }
 
   private static Map<String, List<String>> decode(String query) {
@@ -79,25 +92,18 @@ final class HttpApiQuery {
   }
 
   private FindLeasesRequest.Builder search() {
-    List<String> given = keys.stream().filter(values::containsKey).toList();
+    List<String> given = keys.keySet().stream().filter(values::containsKey).toList();
     if (given.size() != 1) {
       throw new IllegalArgumentException(
           (given.isEmpty() ? "nothing" : "more than one thing")
               + " to search for (expected one of "
-              + String.join(", ", keys)
+              + String.join(", ", keys.keySet())
               + ")");
     }
     String key = given.get(0);
     FindLeasesRequest.Builder search = FindLeasesRequest.newBuilder().setLimit(limit());
-    return switch (key) {
-      case "remote_id" -> search.setRemoteId(text(key));
-      case "interface_id" -> search.setInterfaceId(text(key));
-      case "subscriber_id" -> search.setSubscriberId(text(key));
-      case "hostname" -> search.setHostname(text(key));
-      case "match" -> search.setMatch(text(key));
-      case "relay" -> search.setRelay(text(key));
-      default -> search.setAny(text(key));
-    };
+    Objects.requireNonNull(keys.get(key)).set(search, text(key));
+    return search;
   }
 
   private String text(String name) {

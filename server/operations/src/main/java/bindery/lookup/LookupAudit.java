@@ -86,17 +86,9 @@ public final class LookupAudit {
   }
 
   static String describe(FindLeasesRequest request) {
-    return switch (request.getKeyCase()) {
-      case VALUE -> "value " + IdentifierText.strip(request.getValue());
-      case REMOTE_ID -> "remote-id " + IdentifierText.strip(request.getRemoteId());
-      case INTERFACE_ID -> "interface-id " + IdentifierText.strip(request.getInterfaceId());
-      case SUBSCRIBER_ID -> "subscriber-id " + IdentifierText.strip(request.getSubscriberId());
-      case HOSTNAME -> "hostname " + IdentifierText.strip(request.getHostname());
-      case ANY -> "any " + IdentifierText.strip(request.getAny());
-      case MATCH -> "match " + IdentifierText.strip(request.getMatch());
-      case RELAY -> "relay " + IdentifierText.strip(request.getRelay());
-      case KEY_NOT_SET -> "";
-    };
+    return SearchField.find(request)
+        .map(field -> field.label() + " " + IdentifierText.strip(field.get(request)))
+        .orElse("");
   }
 
   static String describe(LeaseHistoryRequest request) {

@@ -44,23 +44,14 @@ final class SearchKeyParser {
 
   /** Returns the distinct keys, at least one. */
   static List<SearchKey> parse(FindLeasesRequest request) {
-    List<SearchKey> keys =
-        switch (request.getKeyCase()) {
-          case VALUE -> parseValue(clean(request.getValue(), "value"));
-          case REMOTE_ID -> remoteIds(clean(request.getRemoteId(), "remote-ID"));
-          case INTERFACE_ID -> interfaceIds(clean(request.getInterfaceId(), "interface-id"));
-          case SUBSCRIBER_ID -> subscriberIds(clean(request.getSubscriberId(), "subscriber-id"));
-          case HOSTNAME -> hostnames(clean(request.getHostname(), "host name"));
-          case ANY -> parseAny(clean(request.getAny(), "value"));
-          case MATCH -> List.of(new PartialValue(clean(request.getMatch(), "text")));
-          case RELAY -> relays(clean(request.getRelay(), "relay"));
-          case KEY_NOT_SET ->
-              throw LookupException.invalid("the request has nothing to search for");
-        };
+    SearchField field =
+        SearchField.find(request)
+            .orElseThrow(() -> LookupException.invalid("the request has nothing to search for"));
+    List<SearchKey> keys = field.parse(clean(field.get(request), field.noun()));
     if (keys.isEmpty()) {
       throw LookupException.invalid(
           "invalid "
-              + (request.hasHostname()
+              + (field == SearchField.HOSTNAME
                   ? "host name \".\" (expected for example pc7.example.net)"
                   : "remote-ID: it is too long (expected at most "
                       + BARE_REMOTE_ID_SIZE_MAX
@@ -71,7 +62,7 @@ final class SearchKeyParser {
 
   /** Returns true if the request names one subscriber exactly, as a search of the history must. */
   static boolean isExact(FindLeasesRequest request) {
-    return !request.hasMatch() && !request.hasRelay();
+    return SearchField.find(request).map(SearchField::isExact).orElse(true);
   }
 
   /** Parses an address or a prefix; an address has length 128. */
@@ -122,7 +113,7 @@ final class SearchKeyParser {
     return text;
   }
 
-  private static List<SearchKey> parseValue(String text) {
+  static List<SearchKey> parseValue(String text) {
     refuseIpv4(text);
     List<SearchKey> keys = addressesAndClients(text);
     if (keys.isEmpty()) {
@@ -130,10 +121,17 @@ final class SearchKeyParser {
           "not an IPv6 address, prefix, DUID or MAC address: \""
               + IdentifierText.shorten(text)
               + "\" (expected for example 2001:db8::1, 2001:db8:100::/56, 00030001020000000001 or"
-              + " 02:00:00:00:00:01); to search for text, use --hostname, --remote-id,"
-              + " --interface-id or --subscriber-id");
+              + " 02:00:00:00:00:01); to search for text, use "
+              + textOptions());
     }
     return keys;
+  }
+
+  private static String textOptions() {
+    List<String> options =
+        SearchField.TEXT_FIELDS.stream().map(field -> "--" + field.label()).toList();
+    int last = options.size() - 1;
+    return String.join(", ", options.subList(0, last)) + " or " + options.get(last);
   }
 
   private static void refuseIpv4(String text) {
@@ -153,15 +151,12 @@ final class SearchKeyParser {
         || findPrefix(text).filter(IPV4_MAPPED::contains).isPresent();
   }
 
-  private static List<SearchKey> parseAny(String text) {
+  static List<SearchKey> parseAny(String text) {
     List<SearchKey> keys = isIpv4(text) ? new ArrayList<>() : addressesAndClients(text);
     if (keys.size() == 1 && keys.get(0) instanceof SearchKey.ByPrefix) {
       return keys;
     }
-    keys.addAll(hostnames(text));
-    keys.addAll(remoteIds(text));
-    keys.addAll(interfaceIds(text));
-    keys.addAll(subscriberIds(text));
+    SearchField.TEXT_FIELDS.forEach(field -> keys.addAll(field.parse(text)));
     return keys;
   }
 
@@ -204,7 +199,7 @@ final class SearchKeyParser {
     }
   }
 
-  private static List<SearchKey> remoteIds(String text) {
+  static List<SearchKey> remoteIds(String text) {
     List<SearchKey> keys = new ArrayList<>();
     Matcher parts = ENTERPRISE.matcher(text);
     if (parts.matches()) {
@@ -237,7 +232,7 @@ final class SearchKeyParser {
         .toList();
   }
 
-  private static List<SearchKey> relays(String text) {
+  static List<SearchKey> relays(String text) {
     List<SearchKey> keys = new ArrayList<>();
     for (SearchKey key :
         IPV4.matcher(text).matches() ? List.<SearchKey>of() : addressesAndClients(text)) {
@@ -257,11 +252,11 @@ final class SearchKeyParser {
     return keys;
   }
 
-  private static List<SearchKey> interfaceIds(String text) {
+  static List<SearchKey> interfaceIds(String text) {
     return relayOptions("interface-id", OptionCode.INTERFACE_ID, text);
   }
 
-  private static List<SearchKey> subscriberIds(String text) {
+  static List<SearchKey> subscriberIds(String text) {
     return relayOptions("subscriber-id", OptionCode.SUBSCRIBER_ID, text);
   }
 
@@ -271,7 +266,7 @@ final class SearchKeyParser {
         .toList();
   }
 
-  private static List<SearchKey> hostnames(String text) {
+  static List<SearchKey> hostnames(String text) {
     return text.equals(".") ? List.of() : List.of(new SearchKey.ByHostname(text));
   }
 }

@@ -52,6 +52,16 @@ final class HttpApiTest {
     assertThatThrownBy(() -> HttpApiQuery.parseHistory(query)).hasMessageContaining(message);
   }
 
+  @Test
+  void query_withoutKey_listsTheParameters() {
+    String exact = "q, remote_id, interface_id, subscriber_id, hostname";
+
+    assertThatThrownBy(() -> HttpApiQuery.parseHistory(""))
+        .hasMessage("nothing to search for (expected one of " + exact + ")");
+    assertThatThrownBy(() -> HttpApiQuery.parseLeases(""))
+        .hasMessage("nothing to search for (expected one of " + exact + ", match, relay)");
+  }
+
   private static JsonNode parse(JsonReply reply) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
