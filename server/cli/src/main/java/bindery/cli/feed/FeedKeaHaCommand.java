@@ -181,6 +181,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(commandLine(), problems);
     }
+    HaCheckFactory.tryCredentials(checks, securityForCheck());
     return CheckArguments.run(
         commandLine(),
         check.monitor(
@@ -189,6 +190,15 @@ public final class FeedKeaHaCommand extends BaseCommand {
             invocation.environment()),
         checks,
         accepted());
+  }
+
+  // The other checks do not need these files, so an unusable one does not stop --check.
+  private HaSecurity securityForCheck() {
+    List<String> problems = new ArrayList<>();
+    HaSecurity security = securitySettings().load(FeedKeaHaCommand::flagForKey, problems);
+    problems.forEach(
+        problem -> printMessage("Warning: the feeder cannot start with these options: " + problem));
+    return problems.isEmpty() ? security : HaSecurity.INSECURE;
   }
 
   private Integer runConnector(

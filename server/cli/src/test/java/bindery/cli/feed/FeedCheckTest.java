@@ -3,7 +3,10 @@ package bindery.cli.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -41,6 +44,49 @@ final class FeedCheckTest {
     assertThat(run.err()).contains("Checked the file " + config + ", not the running server");
     assertThat(feed("kea-csv other.csv --check").out())
         .contains("own.csv, but the feeder reads other.csv");
+  }
+
+  @Test
+  void check_triesThePasswordOfKeasUrl() throws IOException {
+    HttpServer kea =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    kea.createContext(
+        "/",
+        exchange -> {
+          // The user kea with the password right
+          boolean isRight =
+              "Basic a2VhOnJpZ2h0".equals(exchange.getRequestHeaders().getFirst("Authorization"));
+          exchange.getResponseHeaders().add("WWW-Authenticate", "Basic realm=\"kea\"");
+          exchange.sendResponseHeaders(isRight ? 200 : 401, -1);
+          exchange.close();
+        });
+    kea.start();
+    try {
+      String url = "http://localhost:" + kea.getAddress().getPort() + "/";
+      Files.writeString(
+          config,
+          """
+          { "Dhcp6": { "store-extended-info": true, "cache-max-age": 0, "hooks-libraries": [
+            { "library": "libdhcp_lease_cmds.so" },
+            { "library": "libdhcp_ha.so", "parameters": { "high-availability": [ {
+              "this-server-name": "a", "mode": "passive-backup", "peers": [
+                { "name": "a", "url": "%s", "role": "primary" },
+                { "name": "bindery", "url": "http://127.0.0.1:8765/", "role": "backup" } ] } ] } } ] } }
+          """
+              .formatted(url));
+      Path password = directory.resolve("password");
+      String withPassword =
+          "kea-ha --check --kea " + url + " --kea-user kea --kea-password-file " + password;
+
+      assertThat(feed("kea-ha --check").out()).contains("kea-password: ", url, "fails 1 check");
+      assertThat(feed(withPassword).err()).contains(password + ": no such file");
+      Files.writeString(password, "wrong");
+      assertThat(feed(withPassword).exit()).isEqualTo(3);
+      Files.writeString(password, "right");
+      assertThat(feed(withPassword).exit()).isZero();
+    } finally {
+      kea.stop(0);
+    }
   }
 
   @Test

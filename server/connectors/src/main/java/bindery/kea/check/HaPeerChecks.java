@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Checks that Kea sends its updates to the HA feeder, and lets the feeder read its leases. */
 public final class HaPeerChecks extends FeederChecks {
@@ -28,6 +30,7 @@ public final class HaPeerChecks extends FeederChecks {
   private final FeederTlsFiles tlsFiles;
   private final LongSupplier updateCount;
 
+  private Predicate<URI> refusesCredentials = unused -> false;
   private final Map<String, UpdateEvidence> evidenceByServer = new HashMap<>();
 
   /**
@@ -47,6 +50,16 @@ public final class HaPeerChecks extends FeederChecks {
     this.updateCount = updateCount;
   }
 
+  /**
+   * Makes each check also send a request to the feeder's Kea URLs, or else to this server's URL in
+   * {@code peers}. A running feeder does not need that, because it reports its own failed requests.
+   *
+   * @param test returns whether the server at a URL refuses the feeder's user and password
+   */
+  public void tryCredentialsWith(Predicate<URI> test) {
+    refusesCredentials = test;
+  }
+
   @Override
   void check(KeaSettings settings, Map<KeaRequirement, String> problems) {
     if (settings.hook("lease_cmds").isEmpty()) {
@@ -58,8 +71,10 @@ public final class HaPeerChecks extends FeederChecks {
       return;
     }
     int servers = 1;
+    Set<URI> ownUrls = new LinkedHashSet<>();
     for (JsonNode relationship : hook.get().at("/parameters/high-availability")) {
       checkRelationship(settings, relationship, problems);
+      PeerUrl.ofThisServer(relationship).ifPresent(url -> ownUrls.add(url.uri()));
       if (!relationship.path("mode").asText().equals("passive-backup")) {
         servers++;
         checkPair(settings, relationship, problems);
@@ -71,6 +86,14 @@ public final class HaPeerChecks extends FeederChecks {
           KeaRequirement.PAIR_URLS,
           "the feeder reads " + listed + " of " + servers + " Kea servers");
     }
+    List<String> refusing =
+        (keaUrls.isEmpty() ? ownUrls : keaUrls)
+            .stream().distinct().filter(refusesCredentials).map(URI::toString).toList();
+    if (!refusing.isEmpty()) {
+      problems.put(
+          KeaRequirement.KEA_PASSWORD,
+          "the user or password is missing or wrong for " + String.join(" and ", refusing));
+    }
   }
 
   private void checkRelationship(
@@ -79,13 +102,23 @@ public final class HaPeerChecks extends FeederChecks {
     if (!relationship.path("send-lease-updates").asBoolean(true)) {
       problems.put(KeaRequirement.SEND_LEASE_UPDATES, server + " has send-lease-updates off");
     }
-    boolean byDefault = !settings.isOlderThan(2, 4);
+    Optional<PeerUrl> ownUrl = PeerUrl.ofThisServer(relationship);
+    boolean isControlSocket =
+        ownUrl.filter(url -> url.isControlSocketIn(settings.global())).isPresent();
+    // Only Kea 3 has HTTP control sockets, whatever version is installed on this host.
+    boolean byDefault = isControlSocket || !settings.isOlderThan(2, 4);
     boolean hasListener =
         settings.global().at("/multi-threading/enable-multi-threading").asBoolean(byDefault)
             && relationship.at("/multi-threading/enable-multi-threading").asBoolean(byDefault)
             && relationship.at("/multi-threading/http-dedicated-listener").asBoolean(byDefault);
-    if (!hasListener && keaUrls.stream().noneMatch(HaPeerChecks::acceptsConnections)) {
-      problems.put(KeaRequirement.HA_LISTENER, server + " opens no HA listener");
+    if (hasListener && isControlSocket) {
+      problems.put(
+          KeaRequirement.HA_PORT,
+          "an HTTP control socket and the HA listener of " + server + " use the same port");
+    } else if (!hasListener && !isControlSocket && !hasControlAgent(ownUrl)) {
+      problems.put(
+          KeaRequirement.HA_LISTENER,
+          server + " opens no HA listener, and nothing else answers at its url");
     }
     HaTlsChecks tls = new HaTlsChecks(relationship, tlsFiles);
     checkFeederPeer(relationship, server, tls, settings.isLoaded())
@@ -127,6 +160,13 @@ public final class HaPeerChecks extends FeederChecks {
                     new UpdateEvidence(setting, tlsMismatch.isPresent() ? token : "0", isLoaded))
             .update(setting, token, isLoaded);
     return hasUpdate && !backupUrls.isEmpty() ? Optional.empty() : problem;
+  }
+
+  // The server's own URL counts too, because a listener cannot open a port that is in use.
+  private boolean hasControlAgent(Optional<PeerUrl> ownUrl) {
+    return Stream.concat(keaUrls.stream(), ownUrl.map(PeerUrl::uri).stream())
+        .distinct()
+        .anyMatch(HaPeerChecks::acceptsConnections);
   }
 
   private static boolean acceptsConnections(URI url) {

@@ -52,7 +52,7 @@ public final class KeaConfigParser {
       id subnet name pools pd-pools prefix prefix-len relay ip-address ip-addresses interface-id
       store-extended-info cache-threshold cache-max-age client-class client-classes
       lease-database type persist data-directory config-control config-databases
-      control-socket control-sockets socket-type socket-name
+      control-socket control-sockets socket-type socket-name socket-address socket-port
           interfaces-config interfaces server-id identifier binding-variables expression source
       hooks-libraries library parameters high-availability this-server-name mode peers url role
       send-lease-updates wait-backup-ack heartbeat-delay trust-anchor cert-file require-client-certs

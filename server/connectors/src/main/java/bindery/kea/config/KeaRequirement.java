@@ -83,7 +83,7 @@ public enum KeaRequirement {
       "Kea writes a lease file",
       Impact.UPDATES,
       "New leases are missing",
-      "Use `kea-ha`, or set `\"type\": \"memfile\", \"persist\": true` in `lease-database`"),
+      "Use `kea-ha`. If `lease-database` has the type `memfile`, you can instead set `\"persist\": true` there"),
   LEASE_FILE(
       Feeders.CSV,
       "The feeder reads the file that `lease-database` names",
@@ -103,19 +103,19 @@ public enum KeaRequirement {
       "Kea loads the `lease_cmds` hook",
       Impact.LEASES,
       "The feeder cannot read existing leases, or repair missed updates",
-      "Add `libdhcp_lease_cmds.so` to `hooks-libraries`"),
+      "Add the full path of `libdhcp_lease_cmds.so` to `hooks-libraries`"),
   HA_HOOK(
       Feeders.HA,
       "Kea loads the `ha` hook",
       Impact.UPDATES,
       "Kea sends no lease updates",
-      "Add `libdhcp_ha.so` to `hooks-libraries`, with the feeder as a backup peer"),
+      "Add the full path of `libdhcp_ha.so` to `hooks-libraries`, with the feeder as a backup peer"),
   BACKUP_PEER(
       Feeders.HA,
       "The feeder is a backup peer in every HA relationship, and its [TLS settings](#tls-and-passwords) match Kea's",
       Impact.UPDATES,
       "Kea's leases do not reach the feeder",
-      "Restart the feeder if you change its options. If the peer is missing, add `{ \"name\": \"bindery\", \"url\": \"http://127.0.0.1:8765/\", \"role\": \"backup\" }` to `peers`, with the address of `--listen`"),
+      "Restart the feeder if you change its options. If the peer is missing, add `{ \"name\": \"bindery\", \"url\": \"http://127.0.0.1:8765/\", \"role\": \"backup\" }` to `peers`, with the address of `--listen`. On a hub, give that peer another name in each relationship"),
   SEND_LEASE_UPDATES(
       Feeders.HA,
       "`send-lease-updates` is on",
@@ -124,16 +124,28 @@ public enum KeaRequirement {
       "Set `\"send-lease-updates\": true`"),
   HA_LISTENER(
       Feeders.HA,
-      "Kea opens its HA listener, unless a control agent answers. Kea 2.2 has none by default",
+      "Kea's HA listener, an HTTP control socket or a control agent answers at the server's `url`. Kea 2.2 has no listener by default",
       Impact.LEASES,
       "The feeder cannot read existing leases, or repair missed updates",
-      "Set `\"multi-threading\": { \"enable-multi-threading\": true }` in `Dhcp6`, and the same with `\"http-dedicated-listener\": true` next to `peers`"),
+      "If that `url` belongs to a control agent, start the agent, and change nothing in Kea. Otherwise set `\"multi-threading\": { \"enable-multi-threading\": true }` in `Dhcp6`, and the same with `\"http-dedicated-listener\": true` next to `peers`"),
+  HA_PORT(
+      Feeders.HA,
+      "Kea's HA listener does not use the port of an HTTP control socket",
+      Impact.DETAILS,
+      "Kea cannot start with this file",
+      "Set `\"http-dedicated-listener\": false` in the `multi-threading` block next to `peers`. The partner and the feeder then use the control socket"),
   KEA_TLS(
       Feeders.HA,
       "The feeder's [TLS settings](#tls-and-passwords) match those of the servers in `--kea`",
       Impact.LEASES,
       "The feeder cannot read existing leases, or repair missed updates",
       "Correct the feeder's options, and restart the feeder"),
+  KEA_PASSWORD(
+      Feeders.HA,
+      "The servers in `--kea` accept the feeder's [user and password](#tls-and-passwords). Only `--check` tests this",
+      Impact.LEASES,
+      "The feeder cannot read existing leases, or repair missed updates",
+      "Set `--kea-user` and `--kea-password-file` (`BINDERY_KEA_USER` and `BINDERY_KEA_PASSWORD_FILE`), and restart the feeder"),
   PAIR_URLS(
       Feeders.HA,
       "`--kea` lists every server of a pair or hub",
@@ -225,6 +237,7 @@ public enum KeaRequirement {
           BACKUP_PEER,
           SEND_LEASE_UPDATES,
           HA_LISTENER,
+          HA_PORT,
           HEARTBEAT_DELAY,
           SPLIT_POOLS ->
           true;
@@ -238,6 +251,7 @@ public enum KeaRequirement {
           LEASE_FILE,
           HA_PARTNER,
           KEA_TLS,
+          KEA_PASSWORD,
           PAIR_URLS ->
           false;
     };

@@ -5,12 +5,19 @@ import bindery.kea.check.FindingReporter;
 import bindery.kea.check.HaPeerChecks;
 import bindery.kea.check.KeaChecker;
 import bindery.kea.ha.options.HaOptions;
+import bindery.kea.ha.options.HaSecurity;
+import bindery.kea.ha.server.KeaHaClient;
 import bindery.kea.ha.state.HaMetrics;
 import java.util.Optional;
 
-/** Creates the checks of Kea that run beside an HA connector. */
+/** Creates the checks of Kea for the HA feeder. */
 public final class HaCheckFactory {
   private HaCheckFactory() {}
+
+  /** Makes the checks of {@code --check} try the feeder's user and password. */
+  public static void tryCredentials(HaPeerChecks checks, HaSecurity security) {
+    checks.tryCredentialsWith(url -> new KeaHaClient(url, security).refusesCredentials());
+  }
 
   /** Returns a reporter that the caller starts and closes. */
   public static FindingReporter create(

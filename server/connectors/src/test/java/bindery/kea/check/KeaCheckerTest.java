@@ -283,6 +283,68 @@ final class KeaCheckerTest {
     }
   }
 
+  private void writeOwnUrl(String url, boolean hasListener, String socket) throws IOException {
+    String text =
+        CONFIG
+            .replace("\"peers\": [", "\"peers\": [ { 'name': 'a', 'url': '" + url + "' },")
+            .replace(
+                "\"mode\"",
+                "'multi-threading': { 'http-dedicated-listener': " + hasListener + " }, 'mode'")
+            .replace(
+                "\"cache-max-age\"", "'control-sockets': [ { " + socket + " } ], 'cache-max-age'");
+    Files.writeString(config, text.replace('\'', '"'));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1, 127.0.0.1, 8001, true",
+    "127.0.0.1, 0.0.0.0, 8001, true",
+    "127.0.0.1, ::, 8001, true",
+    "[::1], 0:0::1, 8001, true",
+    "[::1], 0.0.0.0, 8001, false",
+    "127.0.0.1, 127.0.0.2, 8001, false",
+    "127.0.0.1, 127.0.0.1, 8002, false"
+  })
+  void httpControlSocketAtOwnUrl_replacesTheListener(
+      String host, String address, int port, boolean isAtUrl) throws Exception {
+
+    String url = "http://" + host + ":8001/";
+    String socket =
+        "'socket-type': 'http', 'socket-address': '%s', 'socket-port': %s".formatted(address, port);
+
+    writeOwnUrl(url, /* hasListener= */ true, socket);
+    assertThat(names(ha(0))).isEqualTo(isAtUrl ? List.of("ha-port") : List.of());
+    if (isAtUrl) {
+      install("2.2.0"); // as on the host of a container
+      assertThat(names(ha(0))).containsExactly("ha-port");
+      writeOwnUrl(url, /* hasListener= */ false, socket);
+      assertThat(names(ha(0))).isEmpty();
+    }
+  }
+
+  @Test
+  void controlAgentAtOwnUrl_replacesTheListener() throws Exception {
+    try (ServerSocket agent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      writeOwnUrl("http://localhost:" + agent.getLocalPort() + "/", /* hasListener= */ false, "");
+      assertThat(names(ha(0))).isEmpty();
+    }
+
+    assertThat(ha(0).check())
+        .singleElement()
+        .extracting(Finding::getMessage)
+        .asString()
+        .containsSubsequence("control agent", "http-dedicated-listener");
+  }
+
+  @Test
+  void longestFinding_isAcceptedByANode() {
+    assertThat(KeaRequirement.values())
+        .allSatisfy(
+            check ->
+                assertThat(check.violatedBy("x".repeat(2_000)).getMessage())
+                    .hasSizeLessThanOrEqualTo(1_000));
+  }
+
   @Test
   void sameNameInAnotherDirectory_isAFindingOnlyIfItIsAbandoned() throws Exception {
     Path other =

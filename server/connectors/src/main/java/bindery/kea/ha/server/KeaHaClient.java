@@ -201,6 +201,22 @@ public final class KeaHaClient implements KeaClient {
     }
   }
 
+  /**
+   * Returns whether the server answers a request with HTTP status 401. Returns false if it cannot
+   * be reached, or if the thread is interrupted, whose flag then stays set.
+   */
+  public boolean refusesCredentials() {
+    try {
+      return send("status-get", null, CALL_TIMEOUT_SECONDS, (status, body) -> status == 401);
+    } catch (IOException e) {
+      LOG.debug("cannot try the password: {}", e.getMessage());
+      return false;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+  }
+
   @Override
   public List<JsonNode> fetchPage(String from, int limit) throws IOException, InterruptedException {
     ObjectNode arguments = MAPPER.createObjectNode().put("from", from).put("limit", limit);
