@@ -47,7 +47,7 @@ public final class NetworkErrors {
     }
     Throwable root = chain.get(chain.size() - 1);
     if (root instanceof UnresolvedAddressException) {
-      return "unknown host";
+      return "unknown host (the DNS lookup failed)";
     }
     // The JDK wraps an end of input in messages about its parsers. Our own code throws it directly.
     if (root instanceof EOFException && (chain.size() > 1 || !hasOwnMessage(root))) {

@@ -44,7 +44,7 @@ final class NetworkErrorsTest {
     assertThat(
             NetworkErrors.describe(
                 new ConnectException().initCause(new UnresolvedAddressException())))
-        .isEqualTo("unknown host");
+        .isEqualTo("unknown host (the DNS lookup failed)");
   }
 
   @Test

@@ -2,11 +2,13 @@ package bindery.apiclient;
 
 import bindery.apiclient.ApiException.Kind;
 import bindery.base.DevPorts;
+import bindery.base.DnsLookup;
 import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
@@ -25,6 +27,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +47,10 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe. The creator closes it after all its users.
  */
 public final class ServerList implements AutoCloseable {
-  /** How long one server may take to accept a connection before the next is tried. */
+  /**
+   * How long one server may take to accept a connection before the next is tried. The DNS lookup
+   * has its own limit.
+   */
   public static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
   /**
@@ -54,6 +60,8 @@ public final class ServerList implements AutoCloseable {
 
   // The connect timeout per resolved address, because the first ones may drop packets.
   private static final int ADDRESS_TIMEOUT_MILLIS = 2_000;
+
+  private static final Duration LOOKUP_POLL_INTERVAL = Duration.ofMillis(50);
 
   static final int MESSAGE_BYTES_MAX = 64 << 20;
 
@@ -70,6 +78,8 @@ public final class ServerList implements AutoCloseable {
   private final @Nullable ApiSecurity security;
   private final boolean isLocalNode;
   private final Diagnoser diagnoser;
+  private final Duration lookupTimeout;
+  private final List<NameResolverExecutor> lookups; // one for each address
 
   @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
 
@@ -92,7 +102,7 @@ public final class ServerList implements AutoCloseable {
    * @throws IllegalArgumentException if there are no addresses
    */
   public ServerList(List<HostPort> addresses, @Nullable ApiSecurity security) {
-    this(addresses, security, Diagnoser.NONE);
+    this(addresses, security, Diagnoser.NONE, DnsLookup.TIMEOUT);
   }
 
   /**
@@ -100,15 +110,21 @@ public final class ServerList implements AutoCloseable {
    *
    * @param security null for no TLS
    * @param diagnoser consulted when a connection fails
+   * @param timeout the user's limit for each wait; shortens that of a DNS lookup
    */
-  public ServerList(List<HostPort> addresses, @Nullable ApiSecurity security, Diagnoser diagnoser) {
-    this(addresses, security, diagnoser, false);
+  public ServerList(
+      List<HostPort> addresses,
+      @Nullable ApiSecurity security,
+      Diagnoser diagnoser,
+      Duration timeout) {
+    this(addresses, security, diagnoser, timeout, false);
   }
 
   private ServerList(
       List<HostPort> addresses,
       @Nullable ApiSecurity security,
       Diagnoser diagnoser,
+      Duration timeout,
       boolean isLocalNode) {
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("no server given (expected at least one HOST:PORT)");
@@ -117,6 +133,8 @@ public final class ServerList implements AutoCloseable {
     this.security = security;
     this.diagnoser = diagnoser;
     this.isLocalNode = isLocalNode;
+    lookupTimeout = min(timeout, DnsLookup.TIMEOUT);
+    lookups = addresses.stream().map(unused -> new NameResolverExecutor()).toList();
     tls = security == null ? null : new ClientTls(security);
     channels = new ManagedChannel[addresses.size()];
   }
@@ -127,7 +145,7 @@ public final class ServerList implements AutoCloseable {
    * @param security null for no TLS
    */
   public static ServerList forLocalNode(HostPort api, @Nullable ApiSecurity security) {
-    return new ServerList(List.of(api), security, Diagnoser.NONE, true);
+    return new ServerList(List.of(api), security, Diagnoser.NONE, DnsLookup.TIMEOUT, true);
   }
 
   /** Creates a list of one server whose channel the caller supplies, such as a simulated one. */
@@ -203,6 +221,7 @@ public final class ServerList implements AutoCloseable {
       NettyChannelBuilder builder =
           NettyChannelBuilder.forAddress(hostForUri(address.host()), address.port())
               .eventLoopGroup(loops)
+              .offloadExecutor(lookups.get(current))
               .channelType(NioSocketChannel.class, InetSocketAddress.class)
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
               // An automatic window would send a ping after most acknowledgements.
@@ -250,6 +269,13 @@ public final class ServerList implements AutoCloseable {
     }
   }
 
+  /** Returns whether the connection to a server is waiting for a DNS lookup. Does not block. */
+  public boolean isResolving(Server server) {
+    return lookups.get(server.index()).isBusy()
+        && !DnsLookup.isAddress(server.address().host())
+        && server.channel().getState(false) == ConnectivityState.CONNECTING;
+  }
+
   /** Makes the next server current, unless {@code failed} no longer is. */
   public synchronized void failOver(Server failed) {
     if (current == failed.index()) {
@@ -261,7 +287,8 @@ public final class ServerList implements AutoCloseable {
    * Calls the current server, and fails over while servers are unreachable.
    *
    * @param effect determines how an interrupted call is handled
-   * @param deadline per server; also limits the wait for a connection
+   * @param deadline per server; also limits the wait for a connection, but not the DNS lookup
+   *     before it
    * @throws ApiException if all servers failed or one refused
    */
   <T> T call(Effect effect, Duration deadline, Function<Channel, T> call)
@@ -311,7 +338,10 @@ public final class ServerList implements AutoCloseable {
   private @Nullable String checkConnection(Server server, Duration deadline)
       throws InterruptedException {
     ManagedChannel channel = server.channel();
-    Duration timeout = deadline.compareTo(CONNECT_TIMEOUT) < 0 ? deadline : CONNECT_TIMEOUT;
+    Duration timeout = min(deadline, CONNECT_TIMEOUT);
+    if (!awaitLookup(server)) {
+      return DnsLookup.describeTimeout(lookupTimeout) + connectionHints(server);
+    }
     long endNanos = System.nanoTime() + timeout.toNanos();
     if (awaitReady(channel, Math.min(endNanos, System.nanoTime() + PROBE_DELAY.toNanos()))) {
       return null;
@@ -343,6 +373,32 @@ public final class ServerList implements AutoCloseable {
     }
   }
 
+  /** Starts to connect, and returns false if the DNS lookup does not end in time. */
+  private boolean awaitLookup(Server server) throws InterruptedException {
+    long endNanos = System.nanoTime() + lookupTimeout.toNanos();
+    // An idle channel starts its lookup within this call.
+    server.channel().getState(true);
+    while (isResolving(server)) {
+      if (System.nanoTime() - endNanos >= 0) {
+        return false;
+      }
+      awaitChange(server.channel(), ConnectivityState.CONNECTING, LOOKUP_POLL_INTERVAL.toNanos());
+    }
+    return true;
+  }
+
+  @CanIgnoreReturnValue
+  private static boolean awaitChange(ManagedChannel channel, ConnectivityState from, long nanos)
+      throws InterruptedException {
+    CountDownLatch changed = new CountDownLatch(1);
+    channel.notifyWhenStateChanged(from, changed::countDown);
+    return changed.await(nanos, TimeUnit.NANOSECONDS);
+  }
+
+  private static Duration min(Duration first, Duration second) {
+    return first.compareTo(second) < 0 ? first : second;
+  }
+
   private static String formatDuration(Duration time) {
     long millis = time.toMillis();
     return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
@@ -356,9 +412,7 @@ public final class ServerList implements AutoCloseable {
       if (state == ConnectivityState.TRANSIENT_FAILURE || state == ConnectivityState.SHUTDOWN) {
         return false;
       }
-      CountDownLatch changed = new CountDownLatch(1);
-      channel.notifyWhenStateChanged(state, changed::countDown);
-      if (!changed.await(endNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+      if (!awaitChange(channel, state, endNanos - System.nanoTime())) {
         return false;
       }
       state = channel.getState(true);
@@ -441,6 +495,9 @@ public final class ServerList implements AutoCloseable {
     if (text != null && text.startsWith(CLOSED_IN_HANDSHAKE)) {
       return "the server closed the connection during the TLS handshake (if the node does not use"
           + " TLS, omit --ca, --cert and --key)";
+    }
+    if (cause instanceof UnknownHostException) {
+      return DnsLookup.describeFailure(server.address().host(), cause);
     }
     if (cause instanceof IOException) {
       return NetworkErrors.describe(cause);

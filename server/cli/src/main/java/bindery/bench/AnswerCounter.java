@@ -1,5 +1,6 @@
 package bindery.bench;
 
+import bindery.base.DnsLookup;
 import bindery.base.Plural;
 import bindery.model.HostPort;
 import bindery.wire.Frame;
@@ -44,9 +45,10 @@ final class AnswerCounter {
     messages = 0;
     bytes = 0;
     buffer.clear();
+    InetSocketAddress address =
+        new InetSocketAddress(DnsLookup.resolve(server.host()).get(0), server.port());
     long started = System.nanoTime();
-    try (SocketChannel channel =
-        SocketChannel.open(new InetSocketAddress(server.host(), server.port()))) {
+    try (SocketChannel channel = SocketChannel.open(address)) {
       ByteBuffer frame = ByteBuffer.wrap(QueryEncoder.encode(query));
       long sent = System.nanoTime();
       while (frame.hasRemaining()) {

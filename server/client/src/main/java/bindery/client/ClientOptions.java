@@ -5,7 +5,8 @@ import java.time.Duration;
 /**
  * Holds the timeouts and connection settings of a {@link LeasequeryClient}.
  *
- * @param connectTimeout the limit for connecting to one address (BULK_LQ_CONN_TIMEOUT)
+ * @param connectTimeout the limit for connecting to one address (BULK_LQ_CONN_TIMEOUT); the DNS
+ *     lookup before it may take another 20 s
  * @param dataTimeout the limit for receiving the next complete message (BULK_LQ_DATA_TIMEOUT). A
  *     short one abandons a server that waits for its quorum; a long one detects a dead server late
  * @param halfClose whether to shut down output after the last query (RFC 5460 6.6); the connection

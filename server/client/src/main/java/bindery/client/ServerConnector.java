@@ -1,9 +1,11 @@
 package bindery.client;
 
+import bindery.base.DnsLookup;
 import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,7 +17,7 @@ import java.util.function.Consumer;
 
 /**
  * Opens a TCP connection to the first reachable leasequery server. The connect timeout applies to
- * each address and includes the socket layer's handshake.
+ * each address and includes the socket layer's handshake. The DNS lookup has its own limit.
  *
  * @param onSocketCreated receives each socket before it connects; closing the socket from any
  *     thread aborts the attempt
@@ -41,7 +43,7 @@ record ServerConnector(ClientOptions options, Consumer<Socket> onSocketCreated) 
     List<String> failures = new ArrayList<>();
     for (HostPort server : servers) {
       try {
-        for (InetAddress address : InetAddress.getAllByName(server.host())) {
+        for (InetAddress address : DnsLookup.resolve(server.host())) {
           try {
             return connect(server, address);
           } catch (IOException e) {
@@ -49,12 +51,8 @@ record ServerConnector(ClientOptions options, Consumer<Socket> onSocketCreated) 
                 server + addressSuffix(server, address) + ": " + options.layer().explain(e));
           }
         }
-      } catch (UnknownHostException e) {
-        failures.add(
-            server
-                + (server.host().indexOf('%') < 0
-                    ? ": unknown host"
-                    : ": the network interface does not exist, or has no address of that scope"));
+      } catch (UnknownHostException | InterruptedIOException e) {
+        failures.add(server + ": " + e.getMessage());
       }
     }
     throw new UnreachableException("cannot connect to " + String.join("; ", failures));
@@ -64,8 +62,7 @@ record ServerConnector(ClientOptions options, Consumer<Socket> onSocketCreated) 
    * Names the resolved address for an error message; empty if the server was given as an address.
    */
   private static String addressSuffix(HostPort server, InetAddress address) {
-    boolean isAddress = server.host().indexOf(':') >= 0 || server.host().matches("[0-9.]+");
-    if (isAddress) {
+    if (DnsLookup.isAddress(server.host())) {
       return "";
     }
     return " at "

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  *
  * @param windowItems the maximum number of unacknowledged items; {@code put} blocks beyond it
  * @param windowBytes their maximum encoded size, which one item may exceed
- * @param openTimeout how long to wait for a session before trying the next server
+ * @param openTimeout how long to wait for a session, after the DNS lookup, before trying the next
+ *     server
  * @param ackTimeout how long to wait for an acknowledgement before trying the next server
  * @param giveUpAfter how long to retry without progress; each server gets at most an equal share
  * @param sourceClockMillis the source's clock in milliseconds since 1970, read once per batch; 0 if

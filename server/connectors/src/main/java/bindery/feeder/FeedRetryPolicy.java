@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.base.DnsLookup;
 import bindery.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -21,6 +22,7 @@ final class FeedRetryPolicy {
   private String lastError = "";
   private long failingSinceNanos;
   private long awaitingSinceNanos;
+  private long lookupNanos; // the part of the current wait that the DNS lookup has taken
 
   FeedRetryPolicy(FeedOptions options, int serverCount) {
     this.options = options;
@@ -29,6 +31,7 @@ final class FeedRetryPolicy {
 
   void startWaiting(long nowNanos) {
     awaitingSinceNanos = nowNanos;
+    lookupNanos = 0;
   }
 
   void recordProgress() {
@@ -42,17 +45,39 @@ final class FeedRetryPolicy {
    */
   @Nullable String timeoutMessage(boolean isOpened, long nowNanos) {
     Duration timeout = isOpened ? options.ackTimeout() : options.openTimeout();
-    long share = options.giveUpAfter().toNanos() / serverCount;
-    long waited = nowNanos - awaitingSinceNanos;
-    boolean hasExpired = consecutiveFailures > 0 && isPastDeadline(nowNanos);
-    if (waited <= Math.min(timeout.toNanos(), share) && !hasExpired) {
+    if (!isOverdue(timeout.plusNanos(lookupNanos), nowNanos)) {
       return null;
     }
     return (isOpened ? "no acknowledgement for " : "no feed session opened within ")
-        + TimeUnit.NANOSECONDS.toMillis(waited)
+        + TimeUnit.NANOSECONDS.toMillis(nowNanos - awaitingSinceNanos)
         + " ms"
-        // The deadline can end an attempt after a moment, which says nothing about the cause.
-        + (hasExpired ? "; earlier error: " + lastError : "");
+        + describeEarlierError(nowNanos);
+  }
+
+  /**
+   * Replaces {@link #timeoutMessage} while the call waits for a DNS lookup. That time does not
+   * count towards the timeout for opening the session.
+   */
+  @Nullable String lookupTimeoutMessage(long nowNanos) {
+    lookupNanos = nowNanos - awaitingSinceNanos;
+    return isOverdue(DnsLookup.TIMEOUT, nowNanos)
+        ? DnsLookup.describeTimeout(Duration.ofNanos(lookupNanos)) + describeEarlierError(nowNanos)
+        : null;
+  }
+
+  private boolean isOverdue(Duration timeout, long nowNanos) {
+    long share = options.giveUpAfter().toNanos() / serverCount;
+    return nowNanos - awaitingSinceNanos > Math.min(timeout.toNanos(), share)
+        || hasExpired(nowNanos);
+  }
+
+  private boolean hasExpired(long nowNanos) {
+    return consecutiveFailures > 0 && isPastDeadline(nowNanos);
+  }
+
+  // The deadline can end an attempt after a moment, which says nothing about the cause.
+  private String describeEarlierError(long nowNanos) {
+    return hasExpired(nowNanos) ? "; earlier error: " + lastError : "";
   }
 
   /**

@@ -170,7 +170,7 @@ public final class FeedStream implements AutoCloseable {
           && scheduler.nanoTime() - sinceNanos > ServerList.PROBE_DELAY.toNanos()) {
         return Optional.of(watched);
       }
-      if (watched != call) {
+      if (watched != call || (watched != null && isResolving(watched))) {
         watched = call;
         sinceNanos = scheduler.nanoTime();
       }
@@ -446,17 +446,21 @@ public final class FeedStream implements AutoCloseable {
 
   private synchronized void checkTimeout() {
     FeedCall unanswered = call;
-    if (unanswered == null || closed || failure != null) {
+    if (unanswered == null || closed || failure != null || !isAwaiting(unanswered)) {
       return;
     }
     String reason =
-        isAwaiting(unanswered)
-            ? retryPolicy.timeoutMessage(unanswered.isOpened(), scheduler.nanoTime())
-            : null;
+        isResolving(unanswered)
+            ? retryPolicy.lookupTimeoutMessage(scheduler.nanoTime())
+            : retryPolicy.timeoutMessage(unanswered.isOpened(), scheduler.nanoTime());
     if (reason != null) {
       unanswered.cancel(reason);
       onCallFailed(unanswered, servers.timeoutStatus(unanswered.server(), reason));
     }
+  }
+
+  @GuardedBy("this") private boolean isResolving(FeedCall from) {
+    return !from.isOpened() && servers.isResolving(from.server());
   }
 
   @GuardedBy("this") private boolean isAwaiting(FeedCall from) {

@@ -26,6 +26,26 @@ final class FeedRetryPolicyTest {
     assertThat(policy.recordFailure(ERROR, true, 5 * SECOND + 1)).isFalse();
   }
 
+  @Test
+  void timeout_slowDnsLookup_startsAfterIt() {
+    FeedRetryPolicy policy = createPolicy(60, 1);
+    policy.startWaiting(0);
+
+    assertThat(policy.lookupTimeoutMessage(15 * SECOND)).isNull();
+    assertThat(policy.timeoutMessage(false, 25 * SECOND)).isNull();
+    assertThat(policy.timeoutMessage(false, 25 * SECOND + 1)).isNotNull();
+
+    policy.startWaiting(30 * SECOND);
+    assertThat(policy.timeoutMessage(false, 40 * SECOND + 1)).isNotNull();
+  }
+
+  @Test
+  void lookupTimeout_endsAtItsLimitOrTheShareOfTheServer() {
+    assertThat(createPolicy(60, 1).lookupTimeoutMessage(20 * SECOND)).isNull();
+    assertThat(createPolicy(60, 1).lookupTimeoutMessage(21 * SECOND)).contains("DNS lookup");
+    assertThat(createPolicy(6, 3).lookupTimeoutMessage(3 * SECOND)).contains("DNS lookup");
+  }
+
   // Nodes close TLS connections after about an hour, which needs no warning.
   @Test
   void hasFailedRepeatedly_secondConsecutiveFailure_isTrue() {

@@ -42,7 +42,7 @@ public final class ApiArguments {
 
   /** Returns a failover list of all given servers. The caller closes it. */
   public ServerList servers() {
-    return new ServerList(servers, security(), new WrongPortDiagnoser());
+    return new ServerList(servers, security(), new WrongPortDiagnoser(), timeout);
   }
 
   /** Like {@link #servers}, but an expired or not yet valid certificate is only a warning. */
@@ -55,7 +55,9 @@ public final class ApiArguments {
   public List<ServerList> individualServers() {
     ApiSecurity security = security();
     return servers.stream()
-        .map(address -> new ServerList(List.of(address), security, new WrongPortDiagnoser()))
+        .map(
+            address ->
+                new ServerList(List.of(address), security, new WrongPortDiagnoser(), timeout))
         .toList();
   }
 

@@ -167,7 +167,8 @@ final class WrongPortTest {
           }
         };
     HostPort closed = HostPort.parse(FeedJsonCommandTest.closedPort());
-    try (ServerList servers = new ServerList(List.of(closed), null, diagnoser)) {
+    try (ServerList servers =
+        new ServerList(List.of(closed), null, diagnoser, Duration.ofSeconds(30))) {
       Throwable failure =
           org.assertj.core.api.Assertions.catchThrowable(
               () -> new AdminClient(servers, Duration.ofSeconds(5)).status());

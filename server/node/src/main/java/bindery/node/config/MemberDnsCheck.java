@@ -1,6 +1,7 @@
 package bindery.node.config;
 
 import bindery.base.DaemonThreads;
+import bindery.base.DnsLookup;
 import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
 import bindery.model.Member;
@@ -18,9 +19,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Resolves the members' host names in parallel. Each method blocks for at most 5 s. */
+/** Resolves the members' host names in parallel. */
 public final class MemberDnsCheck {
-  private static final Duration LOOKUP_TIMEOUT = Duration.ofSeconds(5);
+  // A node waits for findRemote when it starts, and a timeout there only omits a warning.
+  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(5);
 
   /** Holds a member's address, or else the error, which is empty after an interrupt. */
   private record Lookup(Member member, Optional<InetAddress> address, String error) {
@@ -31,9 +33,9 @@ public final class MemberDnsCheck {
 
   private MemberDnsCheck() {}
 
-  /** Returns one warning for each host that cannot be resolved. */
+  /** Returns one warning for each host that cannot be resolved within {@link DnsLookup#TIMEOUT}. */
   public static List<String> findUnresolved(List<Member> members) {
-    return lookUp(members).stream()
+    return lookUp(members, DnsLookup.TIMEOUT).stream()
         .filter(lookup -> !lookup.error().isEmpty())
         .map(
             lookup ->
@@ -42,24 +44,26 @@ public final class MemberDnsCheck {
         .toList();
   }
 
-  /** Returns the members whose host resolves to an address other than loopback. */
+  /** Returns the members whose host resolves to an address other than loopback within 5 s. */
   static List<Member> findRemote(List<Member> members) {
-    return lookUp(members).stream()
+    return lookUp(members, STARTUP_TIMEOUT).stream()
         .filter(lookup -> lookup.address().filter(found -> !found.isLoopbackAddress()).isPresent())
         .map(Lookup::member)
         .toList();
   }
 
-  private static List<Lookup> lookUp(List<Member> members) {
+  private static List<Lookup> lookUp(List<Member> members, Duration timeout) {
     ExecutorService lookups = Executors.newCachedThreadPool(new DaemonThreads("member-lookup"));
     Map<Member, CompletableFuture<Lookup>> results = new LinkedHashMap<>();
     for (Member member : members) {
       results.put(member, CompletableFuture.supplyAsync(() -> resolve(member), lookups));
     }
     lookups.shutdown();
-    long deadlineNanos = System.nanoTime() + LOOKUP_TIMEOUT.toNanos();
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     return results.entrySet().stream()
-        .map(each -> await(each.getKey(), each.getValue(), deadlineNanos - System.nanoTime()))
+        .map(
+            each ->
+                await(each.getKey(), each.getValue(), deadlineNanos - System.nanoTime(), timeout))
         .toList();
   }
 
@@ -72,12 +76,12 @@ public final class MemberDnsCheck {
     }
   }
 
-  private static Lookup await(Member member, CompletableFuture<Lookup> result, long nanos) {
+  private static Lookup await(
+      Member member, CompletableFuture<Lookup> result, long nanos, Duration timeout) {
     try {
       return result.get(nanos, TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      return Lookup.failed(
-          member, "the DNS lookup timed out after " + LOOKUP_TIMEOUT.toSeconds() + " s");
+      return Lookup.failed(member, DnsLookup.describeTimeout(timeout));
     } catch (ExecutionException e) {
       return Lookup.failed(member, "the DNS lookup failed: " + NetworkErrors.describe(e));
     } catch (InterruptedException e) {

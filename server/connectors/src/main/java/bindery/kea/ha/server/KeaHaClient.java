@@ -1,6 +1,7 @@
 package bindery.kea.ha.server;
 
 import bindery.base.DaemonThreads;
+import bindery.base.DnsLookup;
 import bindery.base.NetworkErrors;
 import bindery.base.PortProbe;
 import bindery.kea.config.KeaConfigParser;
@@ -17,10 +18,14 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -49,8 +54,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Queries one Kea server for its status, leases and configuration over its HA HTTP listener, using
  * the commands that Kea allows its peers. A call blocks for at most {@value #CALL_TIMEOUT_SECONDS}
- * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes, except for {@link #fetchConfig}.
- * Thread-safe.
+ * s and reads at most {@value #RESPONSE_BYTES_MAX} bytes, except for {@link #fetchConfig}. The DNS
+ * lookup before a call has its own limit. Thread-safe.
  */
 public final class KeaHaClient implements KeaClient {
   private static final Logger LOG = LoggerFactory.getLogger(KeaHaClient.class);
@@ -189,7 +194,7 @@ public final class KeaHaClient implements KeaClient {
   public boolean refusesConnections() {
     int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equals("https") ? 443 : 80;
     try {
-      for (InetAddress address : InetAddress.getAllByName(uri.getHost())) {
+      for (InetAddress address : DnsLookup.resolve(uri.getHost())) {
         if (!PortProbe.isRefused(new InetSocketAddress(address, port), CONNECT_TIMEOUT_MILLIS)) {
           return false;
         }
@@ -340,6 +345,7 @@ public final class KeaHaClient implements KeaClient {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(request.toString()));
     authorization.ifPresent(value -> post.header("Authorization", value));
+    resolveHost();
     Future<T> response = executor.submit(() -> call(command, post.build(), parser));
     try {
       return response.get(timeoutSeconds, TimeUnit.SECONDS);
@@ -358,6 +364,30 @@ public final class KeaHaClient implements KeaClient {
     }
   }
 
+  // The HTTP client then finds the addresses in the JDK's cache, so that a slow lookup does not use
+  // up the call's time.
+  private void resolveHost() throws ConnectException, InterruptedException {
+    ProxySelector proxies = ProxySelector.getDefault();
+    if (proxies != null
+        && proxies.select(uri).stream().anyMatch(proxy -> proxy.type() == Proxy.Type.HTTP)) {
+      return; // the proxy resolves the name
+    }
+    try {
+      var unused = DnsLookup.resolve(uri.getHost());
+    } catch (InterruptedIOException e) {
+      Thread.interrupted(); // the exception replaces the status
+      throw new InterruptedException(e.getMessage());
+    } catch (UnknownHostException e) {
+      throw unreachable(uri + ": " + e.getMessage(), e);
+    }
+  }
+
+  private static ConnectException unreachable(String message, IOException cause) {
+    ConnectException unreachable = new ConnectException(message);
+    unreachable.initCause(cause);
+    return unreachable;
+  }
+
   private <T> T call(String command, HttpRequest request, BodyParser<T> parser)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response;
@@ -366,9 +396,7 @@ public final class KeaHaClient implements KeaClient {
     } catch (IOException e) {
       String text = uri + ": " + NetworkErrors.describe(e);
       if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
-        ConnectException unreachable = new ConnectException(text);
-        unreachable.initCause(e);
-        throw unreachable;
+        throw unreachable(text, e);
       }
       throw new IOException(text, e);
     }
