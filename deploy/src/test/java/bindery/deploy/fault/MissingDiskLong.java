@@ -145,6 +145,13 @@ final class MissingDiskLong {
         node.setMembers(rebuilt).start();
       }
       rebuilt.forEach(node -> node.process().awaitLog("event=waiting_to_join"));
+      first.awaitListening();
+      await()
+          .atMost(Cluster.TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(cluster.run("status").err())
+                      .contains("this node has no data", second.name() + " has no data"));
       rebuilt.forEach(Node::stop);
       rebuilt.forEach(node -> node.set("join", false).start());
       rebuilt.forEach(Node::awaitReady);

@@ -86,7 +86,11 @@ final class CommitReadProbe implements AutoCloseable {
           .setReadMicros(micros(System.nanoTime() - committed));
     } catch (CompletionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      result.setFault("cannot commit to the Raft log: " + cause.getMessage());
+      result.setFault(
+          "cannot commit to the Raft log: "
+              + (replica.status().isWaitingToJoin()
+                  ? "this node has no data, and waits to join a cluster"
+                  : cause.getMessage()));
     } catch (RuntimeException e) {
       result.setFault("cannot read the store: " + e.getMessage());
     }

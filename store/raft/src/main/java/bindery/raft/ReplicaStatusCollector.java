@@ -48,7 +48,8 @@ final class ReplicaStatusCollector {
         barrierAgeMillis(parts),
         parts.clocks.offsetMillis(),
         disk(parts.disk),
-        members(parts, info == null ? Map.of() : matchIndexes(info)));
+        members(parts, info == null ? Map.of() : matchIndexes(info)),
+        running && ratis.members().isEmpty() && ratis.leader().isEmpty());
   }
 
   private static ReplicaStatus.Disk disk(DiskMonitor disk) {

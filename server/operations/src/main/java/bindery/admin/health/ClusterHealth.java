@@ -43,12 +43,14 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
     List<String> parts = new ArrayList<>();
     members.stream()
         .filter(member -> !isReady(member))
-        .map(ClusterHealth::problem)
+        .map(member -> problem(status, member))
         .forEach(parts::add);
 
     boolean hasLeader = ReplicaHealthChecks.hasLeader(status);
     if (members.stream().noneMatch(member -> hasLeader ? isReady(member) : provesLeader(member))) {
-      long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
+      long reachable = ReplicaHealthChecks.countAvailableVoters(status);
+      boolean isAnyWaiting =
+          voters.stream().anyMatch(member -> ReplicaHealthChecks.isWaitingToJoin(status, member));
       parts.add(
           0,
           (hasLeader ? "no member is ready" : "there is no leader")
@@ -56,7 +58,7 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
               + reachable
               + " of "
               + Plural.of(voters.size(), "voter")
-              + " reachable ("
+              + (isAnyWaiting ? " able to vote (" : " reachable (")
               + quorum
               + " needed)");
       return new ClusterHealth(State.UNAVAILABLE, String.join("; ", parts) + advice(members), 0);
@@ -102,10 +104,13 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
             + ", run systemctl status bindery and check the network";
   }
 
-  private static String problem(MemberStatus member) {
+  private static String problem(ReplicaStatus status, MemberStatus member) {
     String name = (member.member().isLearner() ? "learner " : "") + member.member().name();
     if (!ReplicaHealthChecks.isRecentlySeen(member)) {
       return name + " is unreachable";
+    }
+    if (ReplicaHealthChecks.isWaitingToJoin(status, member)) {
+      return name + " has no data, and waits to join";
     }
     List<String> failed =
         member.report().<List<String>>map(NodeReport::getFailedChecksList).orElse(List.of());

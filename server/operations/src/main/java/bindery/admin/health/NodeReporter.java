@@ -83,6 +83,7 @@ public final class NodeReporter implements AutoCloseable {
     addLastConnections(report, status, sources);
     idQueries.addTo(report, status.members(), scheduler.millis());
     report
+        .setWaitingToJoin(status.isWaitingToJoin())
         .setReady(report.getFailedChecksCount() == 0)
         .addAllSources(trackFeeders(status, sources));
     replica.publishReport(report.build());

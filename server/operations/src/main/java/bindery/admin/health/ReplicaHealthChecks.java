@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** Evaluates a node's health checks from the status of its replica and its store. */
 public final class ReplicaHealthChecks {
@@ -26,6 +27,11 @@ public final class ReplicaHealthChecks {
   private static final long LAST_SEEN_MILLIS_MAX = 10_000;
   private static final long TIME_AHEAD_MILLIS_MAX = 60_000;
 
+  private static final String JOIN_ADVICE =
+      "If it is already a member, stop it and mount its disk"
+          + " (docs/recover.md#mount-a-missing-data-disk). If it is new, run bindery member add or"
+          + " bindery member replace. To create a new cluster, restart all its nodes without join";
+
   private ReplicaHealthChecks() {}
 
   public static List<HealthCheck> readinessChecks(ReplicaStatus status) {
@@ -33,8 +39,14 @@ public final class ReplicaHealthChecks {
   }
 
   private static HealthCheck quorum(ReplicaStatus status) {
+    if (status.isWaitingToJoin()) {
+      return HealthCheck.failed(
+          CheckType.QUORUM,
+          "this node has no data, and waits to join a cluster, because join is true. "
+              + JOIN_ADVICE);
+    }
     List<MemberStatus> voters = voters(status);
-    long reachable = voters.stream().filter(ReplicaHealthChecks::isRecentlySeen).count();
+    long reachable = countAvailableVoters(status);
     String voterSummary =
         reachable
             + " of "
@@ -49,9 +61,35 @@ public final class ReplicaHealthChecks {
                 + voterSummary
                 + " (expected at least "
                 + Quorum.of(voters.size())
-                + "); start the members that are down, and check the network between members")
+                + "); "
+                + quorumAdvice(status))
         : HealthCheck.ok(
             CheckType.QUORUM, "the leader is " + status.leader() + "; " + voterSummary);
+  }
+
+  private static String quorumAdvice(ReplicaStatus status) {
+    return voters(status).stream()
+            .filter(member -> isWaitingToJoin(status, member))
+            .map(member -> member.member().name() + " has no data and waits to join; ")
+            .collect(Collectors.joining())
+        + "start the members that are down, and check the network between members";
+  }
+
+  /** Returns how many voters could vote: those that are reachable and do not wait to join. */
+  static long countAvailableVoters(ReplicaStatus status) {
+    return voters(status).stream()
+        .filter(member -> isRecentlySeen(member) && !isWaitingToJoin(status, member))
+        .count();
+  }
+
+  /**
+   * Returns true for a reachable member that has no data. Versions up to 0.8.0 do not report it.
+   */
+  static boolean isWaitingToJoin(ReplicaStatus status, MemberStatus member) {
+    return member.self()
+        ? status.isWaitingToJoin()
+        : isRecentlySeen(member)
+            && member.report().filter(NodeReport::getWaitingToJoin).isPresent();
   }
 
   /**
@@ -89,6 +127,10 @@ public final class ReplicaHealthChecks {
   }
 
   private static HealthCheck readBarrier(ReplicaStatus status) {
+    if (status.isWaitingToJoin()) {
+      return HealthCheck.failed(
+          CheckType.READ_BARRIER, "this node cannot read until it has joined a cluster");
+    }
     long age = status.barrierAgeMillis();
     if (age < 0 || age > BARRIER_AGE_MILLIS_MAX) {
       String since = age < 0 ? "since startup" : "for " + age + " ms";

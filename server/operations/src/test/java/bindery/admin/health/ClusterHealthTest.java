@@ -34,6 +34,8 @@ final class ClusterHealthTest {
              | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, run systemctl status bindery and check the network
              | ready late late                 | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed)
              | leaderless old old              | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum)
+             | waiting waiting waiting         | UNAVAILABLE | 0 | there is no leader, with 0 of 3 voters able to vote (2 needed); n1 has no data, and waits to join; n2 has no data, and waits to join; n3 has no data, and waits to join
+          n1 | ready ready waiting             | DEGRADED    | 0 | n3 has no data, and waits to join; 2 of 3 voters ready; one more failure stops the cluster
           n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, run systemctl status bindery and check the network
           n1 | ready ready ready ready ready   | HEALTHY     | 2 | 5 of 5 voters ready; the cluster tolerates 2 failures
           n1 | ready ready ready ready dead    | DEGRADED    | 1 | n5 is unreachable; 4 of 5 voters ready; the cluster tolerates 1 more failure; on n5, run systemctl status bindery and check the network
@@ -66,7 +68,8 @@ final class ClusterHealthTest {
         20,
         0,
         new ReplicaStatus.Disk(4, 3L << 30, ""),
-        members);
+        members,
+        conditions.startsWith("waiting"));
   }
 
   private static MemberStatus member(int number, String description) {
@@ -82,6 +85,7 @@ final class ClusterHealthTest {
         switch (condition) {
           case "old", "unseen" -> Optional.empty();
           case "starting" -> Optional.of(NodeReport.getDefaultInstance());
+          case "waiting" -> Optional.of(NodeReport.newBuilder().setWaitingToJoin(true).build());
           case "lagging" ->
               Optional.of(NodeReport.newBuilder().addFailedChecks("apply-lag").build());
           case "leaderless" ->

@@ -37,6 +37,7 @@ final class ReplicaHealthChecksTest {
   private long clockOffset = 3;
   private long lastSeenMillis = 500;
   private String diskError = "";
+  private boolean isWaitingToJoin;
 
   private ReplicaStatus status() {
     return new ReplicaStatus(
@@ -55,7 +56,8 @@ final class ReplicaHealthChecksTest {
         List.of(
             member("n1", 0, true),
             member("n2", lastSeenMillis, false),
-            member("n3", lastSeenMillis, false)));
+            member("n3", lastSeenMillis, false)),
+        isWaitingToJoin);
   }
 
   private MemberStatus member(String name, long heardMillis, boolean isSelf) {
@@ -93,6 +95,18 @@ final class ReplicaHealthChecksTest {
           .findFirst()
           .orElseThrow();
     }
+  }
+
+  @Test
+  void nodeWithoutData_saysThatItWaitsToJoin_andDoesNotBlameTheNetwork() {
+    leader = "";
+    barrierAge = -1;
+    isWaitingToJoin = true;
+
+    assertThat(check(CheckType.QUORUM).text())
+        .contains("has no data, and waits to join", "mount its disk")
+        .doesNotContain("voters seen", "network");
+    assertThat(check(CheckType.READ_BARRIER).text()).contains("joined").doesNotContain("network");
   }
 
   @Test

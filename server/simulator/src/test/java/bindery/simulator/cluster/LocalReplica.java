@@ -96,7 +96,8 @@ final class LocalReplica implements ReplicatedStore {
         /* barrierAgeMillis= */ 0,
         /* clockOffsetMillis= */ 0,
         new ReplicaStatus.Disk(0, Long.MAX_VALUE, ""),
-        List.of(self));
+        List.of(self),
+        /* isWaitingToJoin= */ false);
   }
 
   @Override

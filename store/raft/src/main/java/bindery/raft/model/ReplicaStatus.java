@@ -19,6 +19,8 @@ import java.util.OptionalLong;
  * @param barrierAgeMillis the time since the last successful barrier was sent; -1 if none yet
  * @param clockOffsetMillis the wall clock minus the lower median of the members' clocks; 0 if the
  *     node is alone or has not reached a majority within 10 s
+ * @param isWaitingToJoin whether the node has no data, and no leader has contacted it; {@code
+ *     members} then comes from its configuration file
  */
 public record ReplicaStatus(
     Role role,
@@ -33,7 +35,8 @@ public record ReplicaStatus(
     long barrierAgeMillis,
     long clockOffsetMillis,
     Disk disk,
-    List<MemberStatus> members) {
+    List<MemberStatus> members,
+    boolean isWaitingToJoin) {
   private static final long CLOCK_SKEW_MILLIS = 2_000;
 
   public ReplicaStatus {
