@@ -58,7 +58,7 @@ inhibit_rules:
     target_matchers: [ 'alertname="BinderySourceSilent"' ]
     equal: [ cluster, source ]
   - source_matchers: [ 'alertname=~"Bindery(KeaUnreachable|SourceSilent)"' ]
-    target_matchers: [ 'alertname="BinderySourceIncomplete"', 'warning=~"gap|unconfirmed"' ]
+    target_matchers: [ 'alertname="BinderySourceIncomplete"', 'warning=~"gap|unconfirmed|no-renewals"' ]
     equal: [ cluster, source ]
   - source_matchers: [ 'alertname=~"BinderyKea(Partner)?Unreachable"' ]
     target_matchers: [ 'alertname=~"Bindery(KeaGapOpen|ReconciliationFailing)"' ]

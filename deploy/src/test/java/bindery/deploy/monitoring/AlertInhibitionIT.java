@@ -63,7 +63,7 @@ final class AlertInhibitionIT {
           feeder stopped | SourceDisconnected:critical | SourceDisconnected,source=k SourceSilent,source=k \
             FeederDown,source=k AnswersWithheld,instance=a,reason=silent AnswersTerminated,instance=a
           Kea stopped | KeaUnreachable:critical | KeaUnreachable,instance=f,source=k KeaGapOpen,instance=f \
-            SourceSilent,source=k SourceIncomplete,source=k,warning=gap
+            SourceSilent,source=k SourceIncomplete,source=k,warning=gap SourceIncomplete,source=k,warning=no-renewals
           refused edit | ConfigRefused:warning | ConfigRefused,instance=a RequestorFailing,problem=requestors-differ
           certificate | CertificateEndsSoon:critical | CertificateEndsSoon,instance=a CertificateEnds,instance=a
           backup | BackupFailed:warning | BackupFailed,instance=a BackupOverdue,instance=a

@@ -48,6 +48,7 @@ import bindery.store.scan.AddressSearch;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
+import bindery.store.scan.LastGrant;
 import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
 import bindery.store.source.PendingJobs;
@@ -370,6 +371,12 @@ public final class StoreView implements AutoCloseable {
     checkOpen();
     return LifetimeSampler.shortestCommonBySource(
         pinned, clocks().earliestServerTime(liveAt.second()));
+  }
+
+  /** Returns the last grants of a sample of clients, by source id. Blocks while it reads them. */
+  public synchronized Map<Integer, List<LastGrant>> sampleLastGrants() {
+    checkOpen();
+    return LastGrant.sampleBySource(pinned, clocks());
   }
 
   /** Returns the unfinished jobs, oldest first. */

@@ -3,6 +3,7 @@ package bindery.admin.health;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.peer.v1.FailedIdQueries;
+import bindery.peer.v1.MissedRenewals;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.peer.v1.UnlinkedReport;
@@ -33,11 +34,13 @@ public final class FeederActivity {
   private final Map<String, List<FeederConnection>> connections;
   private final List<FeederConnection> lastConnections;
   private final UnlinkedReport unlinked;
+  private final Map<Integer, MissedRenewals> missedRenewals;
 
   public FeederActivity(NodeReport report) {
     failedIdQueries = report.getFailedIdQueries();
     unlinked = report.getUnlinked();
     lastConnections = report.getLastConnectionsList();
+    missedRenewals = report.getMissedRenewalsMap();
     connections =
         report.getClusterConnectionsList().stream()
             .collect(Collectors.groupingBy(FeederConnection::getSource));
@@ -65,6 +68,13 @@ public final class FeederActivity {
   // The store has no flag below level 5, and there is no report just after a start.
   boolean isLongRunning(Source source) {
     return SourceMode.isLongRunning(source) || reportOf(source).getLongRunning();
+  }
+
+  /** Returns true if a long-running feeder that is no guest is connected to a node. */
+  boolean isFollowed(Source source) {
+    return isLongRunning(source)
+        && Guests.excludeFrom(source).stream()
+            .anyMatch(each -> connection(source, each).isPresent());
   }
 
   /**
@@ -145,6 +155,10 @@ public final class FeederActivity {
     return unlinked.getSourcesCount() > 0 && unlinked.getLinksChanged() == view.linksChanged()
         ? unlinked
         : UnlinkedReport.getDefaultInstance();
+  }
+
+  Optional<MissedRenewals> missedRenewals(Source source) {
+    return Optional.ofNullable(missedRenewals.get(source.getId()));
   }
 
   /** Returns the requestors that need IDs which the sources may not supply. */

@@ -29,6 +29,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final RepairGracePeriod gracePeriod = new RepairGracePeriod();
   private final SourceWarningLogger logger = new SourceWarningLogger();
   private final UnlinkedLeaseFinder unlinked;
+  private final MissedRenewalFinder renewals;
   private volatile @Nullable RequestorDiagnostics requestors;
   private volatile NodeReport findings = NodeReport.getDefaultInstance();
 
@@ -37,6 +38,7 @@ public final class ProblemMonitor implements AutoCloseable {
     this.scheduler = scheduler;
     runner = scheduler.newRunner("problem-watch", 1, ProblemMonitor::logFailure);
     unlinked = new UnlinkedLeaseFinder(scheduler::nanoTime);
+    renewals = new MissedRenewalFinder(scheduler::nanoTime);
   }
 
   /** Starts polling. Close the monitor before the replica. */
@@ -90,9 +92,11 @@ public final class ProblemMonitor implements AutoCloseable {
                 () -> ReplicaHealthChecks.reachableReports(replica.status()), scheduler.millis()));
       }
       // A node that replays its log passes through old states, in which links may be missing.
-      if (replica.publishedReport().getReady()) {
+      boolean isReady = replica.publishedReport().getReady();
+      if (isReady) {
         report.setUnlinked(unlinked.poll(view));
       }
+      report.putAllMissedRenewals(renewals.poll(view, activity, isReady));
       findings = report.build();
     }
   }

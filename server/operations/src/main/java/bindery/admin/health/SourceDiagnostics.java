@@ -7,6 +7,7 @@ import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
+import bindery.peer.v1.MissedRenewals;
 import bindery.peer.v1.UnlinkedLeases;
 import bindery.peer.v1.UnlinkedReport;
 import bindery.store.DifferingLeases;
@@ -300,7 +301,21 @@ public final class SourceDiagnostics {
     }
     if (view.isSilent(source)) {
       add(SourceWarning.Kind.SILENT, name, "is silent", describeSilence(source));
+    } else if (!activity.isDisconnected(source)) { // a stopped feeder has its own warning
+      activity.missedRenewals(source).ifPresent(missed -> addNoRenewals(name, missed));
     }
+  }
+
+  private void addNoRenewals(String name, MissedRenewals found) {
+    add(
+        SourceWarning.Kind.NO_RENEWALS,
+        name,
+        "gets no renewals",
+        String.format(
+            "%s of %s sampled clients should have renewed since its last grant at %s. Its feeder"
+                + " may not see the leases that they get. A DHCP server that is down, or an outage"
+                + " of the access network, looks the same",
+            found.getMissed(), found.getSampled(), Instant.ofEpochSecond(found.getLastGrant())));
   }
 
   // Many correct setups have no relay data or no relay-IDs, so only a failed query is a problem.

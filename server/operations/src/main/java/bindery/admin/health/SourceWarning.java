@@ -100,6 +100,13 @@ public record SourceWarning(
         Missing.LEASES,
         "Configure the feeder as a peer on each server and enable lease updates (Kea:"
             + " send-lease-updates), or reconcile more often (--reconcile-every)"),
+    /** A feeder is connected, but the renewals that were due have not arrived. */
+    NO_RENEWALS(
+        "no-renewals",
+        Missing.LEASES,
+        "Check whether clients get leases. If they do, find the server that grants them and the"
+            + " file that it writes, and feed from there before the stored leases expire. If they"
+            + " do not, this warning ends with the next grant"),
     /** A source with a continuously running feeder has stopped sending. */
     SILENT(
         "silent",

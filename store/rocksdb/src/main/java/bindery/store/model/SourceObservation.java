@@ -3,6 +3,7 @@ package bindery.store.model;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param missingSince since when a feeder may have missed updates, in seconds since 1970; empty if
  *     none has
  * @param isUnreported true if its server grants leases without reporting them
+ * @param renewalAges the age at which most of its clients renew, by valid lifetime, in seconds; a
+ *     lifetime is absent until that is clear
  */
 public record SourceObservation(
     long puts,
@@ -36,10 +39,12 @@ public record SourceObservation(
     long takeovers,
     OptionalLong skewMillis,
     OptionalLong missingSince,
-    boolean isUnreported) {
+    boolean isUnreported,
+    Map<Long, Long> renewalAges) {
   public SourceObservation {
     unlinked = List.copyOf(unlinked);
     misplaced = List.copyOf(misplaced);
+    renewalAges = Map.copyOf(renewalAges);
   }
 
   /**

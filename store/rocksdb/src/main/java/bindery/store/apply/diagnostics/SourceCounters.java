@@ -28,6 +28,7 @@ final class SourceCounters {
   private long relayedPuts;
   private final RollingRatio relayed = new RollingRatio();
   private final RollingRatio withRelayId = new RollingRatio();
+  private final RenewalAges renewalAges = new RenewalAges();
   private long unlinked;
   private long takeovers;
   private final RecentLinkHints unlinkedHints = new RecentLinkHints();
@@ -53,6 +54,10 @@ final class SourceCounters {
       relayedPuts++;
       withRelayId.add(hasRelayId);
     }
+  }
+
+  void recordRenewal(long lifetime, long age) {
+    renewalAges.add(lifetime, age);
   }
 
   void recordUnlinked(LinkHint linkHint, LeaseKey lease, long now) {
@@ -109,7 +114,8 @@ final class SourceCounters {
         takeovers,
         skewMillis(),
         feeders.stream().mapToLong(Alive::getMissingSince).filter(since -> since != 0).min(),
-        feeders.stream().anyMatch(Alive::getUnreported));
+        feeders.stream().anyMatch(Alive::getUnreported),
+        renewalAges.learned());
   }
 
   private static Unlinked toUnlinked(RecentLinkHints.Sample sample) {

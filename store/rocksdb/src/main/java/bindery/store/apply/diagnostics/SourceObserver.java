@@ -72,6 +72,7 @@ public final class SourceObserver {
         if (stats == null) {
           stats = statsFor(origin.source());
           stats.recordPut(exchange.relayed(), !exchange.relayIds().isEmpty());
+          recordIfRenewal(stats, decision);
         }
         if (decision.link() == LinkResolver.NO_LINK) {
           stats.recordUnlinked(hint, decision.update().key(), now);
@@ -87,6 +88,14 @@ public final class SourceObserver {
           conflictTracker.add(decision.update().key(), from, origin.source(), now);
         }
       }
+    }
+  }
+
+  private static void recordIfRenewal(SourceCounters stats, LeaseDecision put) {
+    LeaseRecord existing = put.existing();
+    long granted = put.update().granted();
+    if (existing != null && existing.granted() < granted && existing.isLive(granted)) {
+      stats.recordRenewal(existing.validEnd() - existing.granted(), granted - existing.granted());
     }
   }
 

@@ -1,0 +1,253 @@
+package bindery.admin.health;
+
+import static bindery.query.QueryStoreFixture.NOW;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.log.v1.BeginSync;
+import bindery.log.v1.EndSync;
+import bindery.log.v1.Exchange;
+import bindery.log.v1.Item;
+import bindery.log.v1.Lease;
+import bindery.log.v1.Source;
+import bindery.peer.v1.NodeReport;
+import bindery.query.QueryStoreFixture;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Tests when a source gets the warning {@code no-renewals}. Times are seconds after the first
+ * grants. With the usual lifetime, a renewal is overdue after half of it and a grace of 60 s.
+ */
+final class MissedRenewalFinderTest {
+  private static final int LIFETIME = 600;
+  private static final int OVERDUE = 370;
+  private static final int STEP = 10;
+
+  private final Path directory;
+  private final MissedRenewalFinder finder = new MissedRenewalFinder(this::nanoTime);
+  private final NodeReport.Builder report = NodeReport.newBuilder();
+  private QueryStoreFixture store;
+  private int opened;
+  private long now;
+  private boolean isCurrent = true;
+
+  MissedRenewalFinderTest(@TempDir Path directory) {
+    this.directory = directory;
+    store = open(BindingStore.LEVEL_SUPPORTED);
+  }
+
+  @AfterEach
+  void close() {
+    store.close();
+  }
+
+  private long nanoTime() {
+    return TimeUnit.SECONDS.toNanos(now);
+  }
+
+  private QueryStoreFixture open(int level) {
+    QueryStoreFixture fixture =
+        QueryStoreFixture.open(directory.resolve("store" + ++opened), level);
+    fixture.link("a", List.of("2001:db8:a::/64"), List.of()).finishJobs().heartbeat();
+    connect(fixture);
+    return fixture;
+  }
+
+  private void connect(QueryStoreFixture fixture) {
+    try (StoreView view = fixture.view()) {
+      Source source = view.sources().get(0);
+      report
+          .clear()
+          .addClusterConnectionsBuilder()
+          .setSource(source.getName())
+          .setFeeder(source.getFeeders(0).getName())
+          .setSession(source.getFeeders(0).getSession());
+    }
+  }
+
+  private Exchange.Builder exchange(int client, int lifetime) {
+    Lease lease = QueryStoreFixture.address("2001:db8:a::" + client, lifetime, lifetime);
+    return QueryStoreFixture.exchange(client, "")
+        .setCltt(NOW + now)
+        .addLeases(lease.toBuilder().setGranted(NOW + now));
+  }
+
+  private void grant(int first, int last, int lifetime) {
+    store.feed(
+        IntStream.rangeClosed(first, last)
+            .mapToObj(client -> exchange(client, lifetime))
+            .toArray(Exchange.Builder[]::new));
+  }
+
+  /** Polls until that time, and returns the warnings that the source then has. */
+  private List<SourceWarning> runUntil(long time) {
+    while (now < time) {
+      now += STEP;
+      store.at(NOW + now).heartbeat();
+      try (StoreView view = store.view()) {
+        report.clearMissedRenewals().putAllMissedRenewals(finder.poll(view, activity(), isCurrent));
+      }
+    }
+    try (StoreView view = store.view()) {
+      return SourceDiagnostics.warningsFor(view, activity()).stream()
+          .filter(warning -> warning.kind() == SourceWarning.Kind.NO_RENEWALS)
+          .toList();
+    }
+  }
+
+  private FeederActivity activity() {
+    return new FeederActivity(report.build());
+  }
+
+  // Level 9 does not count the grants in the source's row.
+  @ParameterizedTest
+  @ValueSource(ints = {9, 10})
+  void twentyOverdueClients_warnUntilTheNextGrant(int level) {
+    store.close();
+    store = open(level);
+    grant(1, 20, LIFETIME);
+
+    assertThat(runUntil(OVERDUE - STEP)).isEmpty();
+    assertThat(runUntil(OVERDUE))
+        .singleElement()
+        .satisfies(
+            warning -> {
+              assertThat(warning.cause())
+                  .contains("source kea gets no renewals: 20 of 20", "2026-01-01T00:00:00Z")
+                  .contains("is down", "outage");
+              assertThat(warning.canCostRoutes()).isTrue();
+            });
+
+    grant(21, 21, LIFETIME);
+    assertThat(runUntil(OVERDUE + STEP)).isEmpty();
+  }
+
+  @Test
+  void lookups_sayThatLeasesMayBeMissing() {
+    grant(1, 20, LIFETIME);
+    runUntil(OVERDUE);
+
+    try (StoreView view = store.view()) {
+      assertThat(SourceDiagnostics.lookupWarnings(view, activity()))
+          .isEqualTo(
+              Map.of(
+                  "kea",
+                  Set.of(
+                      "source kea gets no renewals, so this result may lack leases (see bindery"
+                          + " status)")));
+    }
+  }
+
+  @Test
+  void nineteenClientsAndInfiniteLeases_neverWarn() {
+    grant(1, 19, LIFETIME);
+    grant(20, 60, -1);
+
+    assertThat(runUntil(2 * LIFETIME)).isEmpty();
+  }
+
+  @Test
+  void clientsThatLeftBeforeTheLastGrant_doNotCount() {
+    grant(1, 40, LIFETIME);
+    runUntil(LIFETIME / 2);
+    grant(1, 10, LIFETIME);
+
+    assertThat(runUntil(2 * LIFETIME)).isEmpty();
+  }
+
+  @Test
+  void learnedTimer_replacesHalfOfTheLifetime() {
+    grant(1, 20, LIFETIME);
+    runUntil(100);
+    grant(1, 20, LIFETIME);
+
+    assertThat(runUntil(260)).isEmpty();
+    assertThat(runUntil(270)).hasSize(1);
+  }
+
+  @Test
+  void learnedLateTimer_doesNotWarnBetweenWaves() {
+    grant(1, 20, LIFETIME);
+    runUntil(480);
+    grant(1, 20, LIFETIME);
+
+    assertThat(runUntil(2 * 480)).isEmpty();
+  }
+
+  @Test
+  void warning_staysAfterTheMissedLeasesHaveLeftTheStore() {
+    grant(1, 20, LIFETIME);
+    runUntil(OVERDUE);
+
+    store.send(
+        List.of(
+            Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build(),
+            Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build()));
+    store.finishJobs();
+
+    try (StoreView view = store.view()) {
+      assertThat(view.sampleLastGrants()).isEmpty();
+    }
+    assertThat(runUntil(LIFETIME)).hasSize(1);
+  }
+
+  @Test
+  void grantInTheFuture_hidesNothing() {
+    store.feed(
+        exchange(99, LIFETIME)
+            .setLeases(
+                0, exchange(99, LIFETIME).getLeases(0).toBuilder().setGranted(NOW + 86_400)));
+    grant(1, 20, LIFETIME);
+
+    assertThat(runUntil(OVERDUE)).hasSize(1);
+  }
+
+  @Test
+  void disconnectedSource_hasOnlyItsOwnWarning() {
+    grant(1, 20, LIFETIME);
+    assertThat(runUntil(OVERDUE)).hasSize(1);
+
+    report.clearClusterConnections().addSourcesBuilder().setId(1).setDisconnected(true);
+    assertThat(runUntil(OVERDUE + STEP)).isEmpty();
+  }
+
+  @Test
+  void feederThatReturns_hasTimeToSendItsBacklog() {
+    grant(1, 20, LIFETIME);
+    report.clearClusterConnections();
+    assertThat(runUntil(LIFETIME)).isEmpty();
+
+    connect(store);
+    try (StoreView view = store.view()) {
+      assertThat(finder.poll(view, activity(), isCurrent)).isEmpty();
+    }
+    assertThat(runUntil(LIFETIME + STEP)).hasSize(1);
+  }
+
+  @Test
+  void openResync_delaysTheWarning() {
+    grant(1, 20, LIFETIME);
+    store.send(List.of(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build()));
+
+    assertThat(runUntil(LIFETIME)).isEmpty();
+  }
+
+  @Test
+  void nodeThatMayLackUpdates_findsNothing() {
+    grant(1, 20, LIFETIME);
+    isCurrent = false;
+
+    assertThat(runUntil(LIFETIME)).isEmpty();
+  }
+}
