@@ -77,6 +77,7 @@ public final class KeaCsvFeeder implements AutoCloseable {
       tailer.limitConfirmationsTo(
           new PairUptime(monitor, options.file(), environment.scheduler())::find);
     }
+    findings.include(tailer::findings);
     findings.guardWith(tailer.guard());
     findings.start();
     return tailer;

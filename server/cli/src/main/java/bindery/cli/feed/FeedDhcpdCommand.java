@@ -77,14 +77,15 @@ public final class FeedDhcpdCommand extends BaseCommand {
               followArguments.options(command, feeder, file, !isAdding, arguments.api().timeout()),
               (options, servers, auxiliaryServers, reporter) ->
                   new LeaseFileTailer(
-                      options,
-                      new DhcpdLeaseJournal(
-                          options.file(), options.pollInterval(), Scheduler.system()::nanoTime),
-                      servers,
-                      auxiliaryServers,
-                      reporter,
-                      alive -> List.of(),
-                      FeederEnvironment.system()),
+                          options,
+                          new DhcpdLeaseJournal(
+                              options.file(), options.pollInterval(), Scheduler.system()::nanoTime),
+                          servers,
+                          auxiliaryServers,
+                          reporter,
+                          alive -> List.of(),
+                          FeederEnvironment.system())
+                      .sendingFindingsTo(auxiliaryServers),
               arguments.api(),
               command.getErr())
           .run(invocation.environment())

@@ -1,9 +1,13 @@
 package bindery.feeder.tail;
 
+import bindery.feeder.FeedEntry.LineRange;
 import bindery.model.Backoff;
+import bindery.model.VisibleText;
+import bindery.v1.Finding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongSupplier;
 
@@ -13,7 +17,9 @@ import java.util.function.LongSupplier;
  * <p>A new failure during tailing makes a resync due after a minute. The delay doubles after each
  * incomplete resync, up to an hour. A cleanup by the server also triggers one, since it may have
  * removed the row. A row that fails again after a cleanup is considered permanent and triggers no
- * more resyncs. Holds at most {@value #LEASES_MAX} leases. Thread-safe.
+ * more resyncs. Holds at most {@value #LEASES_MAX} leases.
+ *
+ * <p>From a failure until the next complete resync, it has a finding for the cluster. Thread-safe.
  */
 final class FailedRowTracker {
   /** Failures beyond this number trigger no resync. */
@@ -21,6 +27,8 @@ final class FailedRowTracker {
 
   static final Duration RESYNC_DELAY_MIN = Duration.ofMinutes(1);
   static final Duration RESYNC_DELAY_MAX = Duration.ofHours(1);
+
+  private static final int PROBLEM_CHARS_MAX = 500;
 
   private final LongSupplier nanoClock;
 
@@ -40,12 +48,23 @@ final class FailedRowTracker {
 
   @GuardedBy("this") private boolean mayCleanupHelp = true;
 
+  // Each is the place and the reason of a failure; empty if there is none.
+  @GuardedBy("this") private String shownFailure = "";
+
+  @GuardedBy("this") private String firstFailureOfResync = "";
+
   FailedRowTracker(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
   /** Records a failed row and returns whether its lease had not failed before. */
-  synchronized boolean add(String lease) {
+  synchronized boolean add(String lease, LineRange lines, String reason) {
+    if (isResyncing && firstFailureOfResync.isEmpty()) {
+      firstFailureOfResync = lines + ": " + reason;
+    }
+    if (shownFailure.isEmpty()) {
+      shownFailure = lines + ": " + reason;
+    }
     if (failedLeases.contains(lease)) {
       return false;
     }
@@ -66,6 +85,7 @@ final class FailedRowTracker {
     hasNewFailure = false;
     hasFailedWhileTailing = false;
     isAfterCleanup = isCleanedUp;
+    firstFailureOfResync = "";
   }
 
   /**
@@ -76,6 +96,10 @@ final class FailedRowTracker {
    */
   synchronized boolean endResync(boolean isComplete) {
     isResyncing = false;
+    // A rotation or cleanup may have moved the row.
+    if (isComplete || !firstFailureOfResync.isEmpty()) {
+      shownFailure = isComplete ? "" : firstFailureOfResync;
+    }
     if (isComplete) {
       failedLeases.clear();
       resyncDelay = RESYNC_DELAY_MIN;
@@ -84,6 +108,28 @@ final class FailedRowTracker {
       mayCleanupHelp = hasNewFailure || !isAfterCleanup;
     }
     return hasNewFailure;
+  }
+
+  /** Returns one finding about the first row that could not be fed, or none. */
+  synchronized List<Finding> findings() {
+    if (shownFailure.isEmpty()) {
+      return List.of();
+    }
+    String problem = VisibleText.of(shownFailure);
+    String message =
+        (problem.length() > PROBLEM_CHARS_MAX
+                ? problem.substring(0, PROBLEM_CHARS_MAX) + "..."
+                : problem)
+            + ". The lease in this row is missing from answers. Meanwhile, a resync removes no"
+            + " lease, and the source's history is unknown. This ends when the DHCP server has"
+            + " cleaned up its lease file. If the row stays, correct or delete its lease in the"
+            + " server, and reload the feeder";
+    return List.of(
+        Finding.newBuilder()
+            .setName("unreadable-row")
+            .setMessage(message)
+            .setHidesLeases(true)
+            .build());
   }
 
   synchronized boolean isResyncDue() {

@@ -16,9 +16,11 @@ import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FindingSender;
 import bindery.feeder.SessionErrors;
 import bindery.feeder.SourceWatcher;
 import bindery.model.LineLimit;
+import bindery.v1.Finding;
 import bindery.v1.Opened;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -66,6 +69,8 @@ public final class LeaseFileTailer {
   private final FeederLifecycle lifecycle;
   private final SourceWatcher watcher;
   private final LineLimit importWarnings;
+  private final LineLimit reportWarnings;
+  private @Nullable FindingSender sender;
 
   private volatile BooleanSupplier isFileConfirmed = () -> false;
   private volatile Supplier<Optional<ServerUptime>> uptime = Optional::empty;
@@ -127,6 +132,7 @@ public final class LeaseFileTailer {
     failedRows = new FailedRowTracker(scheduler::nanoTime);
     tracker = new FeedTracker(scheduler, this::onRejected, this::warn);
     importWarnings = new LineLimit(1, Duration.ofMinutes(10), scheduler::nanoTime);
+    reportWarnings = new LineLimit(1, Duration.ofHours(1), scheduler::nanoTime);
     this.backgroundTasks = List.copyOf(backgroundTasks.apply(state::requestHeartbeat));
     positionFile =
         options.positionFile().map(file -> new PositionFile(file, options.positionOwner()));
@@ -153,6 +159,35 @@ public final class LeaseFileTailer {
 
   public FeederNameGuard guard() {
     return guard;
+  }
+
+  /** Returns the finding about a row that could not be fed, if there is one. Thread-safe. */
+  public List<Finding> findings() {
+    return failedRows.findings();
+  }
+
+  /**
+   * Makes the tailer report its {@link #findings}, for a feeder that has no others. Call it before
+   * {@link #run}.
+   */
+  public LeaseFileTailer sendingFindingsTo(ServerList servers) {
+    sender = new FindingSender(servers, options.source(), options.feeder(), scheduler::nanoTime);
+    return this;
+  }
+
+  private void sendFindings(FindingSender to) throws InterruptedException {
+    try {
+      if (guard.holdsName()) {
+        to.update(findings());
+      }
+    } catch (ApiException e) {
+      if (reportWarnings.admits()) {
+        LOG.warn(
+            "event=row_warning {}; the nodes do not warn about the row that could not be fed until"
+                + " a retry succeeds",
+            e.getMessage());
+      }
+    }
   }
 
   /** Sets a check that the running server writes the tailer's file. Any import is then undone. */
@@ -186,7 +221,8 @@ public final class LeaseFileTailer {
   }
 
   private void onRejected(LineRange lines, String lease, String reason) {
-    if (failedRows.add(lease) && rejectWarnings.admits()) {
+    if (failedRows.add(lease, lines, "the cluster rejected the row: " + reason)
+        && rejectWarnings.admits()) {
       LOG.warn(
           "event=row_rejected {}: {}; the cluster rejected this row of the lease file"
               + " and did not store it; feeding continues{}",
@@ -217,7 +253,7 @@ public final class LeaseFileTailer {
     // Each task can block on the cluster, the server or the file, so each has a thread.
     try (BackgroundRunner runner =
         scheduler.newRunner(
-            "follow-aside", 3 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
+            "follow-aside", 4 + backgroundTasks.size(), LeaseFileTailer::logFailure)) {
       runner.repeat(
           "feed-progress",
           Duration.ZERO,
@@ -230,6 +266,11 @@ public final class LeaseFileTailer {
         runner.repeatAfterReturnedDelay(task.name(), RETRY_DELAY, task::runOnce);
       }
       runner.repeatAfterReturnedDelay("source-changes", RETRY_DELAY, watcher::poll);
+      FindingSender to = sender;
+      if (to != null) {
+        runner.repeat(
+            "row-findings", Duration.ZERO, FindingSender.INTERVAL, () -> sendFindings(to));
+      }
       Optional<SavedPosition> saved = loadPosition();
       lifecycle.run(new Sessions(saved), saved.stream().mapToLong(SavedPosition::epoch).findAny());
     } catch (InterruptedException e) {

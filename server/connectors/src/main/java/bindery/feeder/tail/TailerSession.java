@@ -175,7 +175,15 @@ final class TailerSession {
       rejectedBefore = tracker.counts().rejected();
       enter(Phase.TAILING);
       save();
-      reporter.accept("resuming from " + from.position() + " without a resync");
+      reporter.accept(
+          "resuming from "
+              + from.position()
+              + (isSwept
+                  ? " without a resync"
+                  : ", and then resyncing, because a row may have failed"));
+      if (!isSwept) {
+        state.requestResync(); // only that finds the row again, for the warning
+      }
     } catch (GapException | IOException e) {
       onGap(e);
     }
@@ -419,7 +427,8 @@ final class TailerSession {
     if (phase == Phase.TAILING) {
       failedFileNumber = location.fileNumber();
     }
-    if (failedRows.add(malformed.lease()) && rowWarnings.admits()) {
+    if (failedRows.add(malformed.lease(), malformed.lines(), malformed.reason())
+        && rowWarnings.admits()) {
       LOG.warn(
           "event=row_malformed {}: {}; skipped{}",
           malformed.lines(),

@@ -2,52 +2,44 @@ package bindery.kea.check;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
-import bindery.apiclient.SourceClient;
 import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FindingSender;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Checks Kea on a background thread, logs each change, and reports the findings to the cluster. */
 public final class FindingReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FindingReporter.class);
-  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
-  // A restore of the cluster brings back older findings.
-  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
 
   private final BackgroundRunner runner;
   private final LineLimit warnings;
-  private final Scheduler scheduler;
+
   private final KeaChecker checker;
-  private final SourceClient cluster;
-  private final String source;
-  private final String feeder;
+  private final FindingSender sender;
 
   // Confined to the runner's thread.
   private List<Finding> findings = List.of();
   private Consumer<List<Finding>> changeListener = unused -> {};
   private BooleanSupplier mayReport = () -> true;
-  private long dueNanos;
+  private Supplier<List<Finding>> otherFindings = List::of;
 
   /** Creates a reporter without starting it. The caller closes the servers. */
   public FindingReporter(
       KeaChecker checker, ServerList servers, String source, String feeder, Scheduler scheduler) {
     this.checker = checker;
-    cluster = new SourceClient(servers, CALL_TIMEOUT);
-    this.source = source;
-    this.feeder = feeder;
-    this.scheduler = scheduler;
+    sender = new FindingSender(servers, source, feeder, scheduler::nanoTime);
     runner = scheduler.newRunner("kea-checks", 1, FindingReporter::logFailure);
     warnings = new LineLimit(1, Duration.ofHours(1), scheduler::nanoTime);
-    dueNanos = scheduler.nanoTime();
   }
 
   /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
@@ -60,8 +52,13 @@ public final class FindingReporter implements AutoCloseable {
     mayReport = guard::holdsName;
   }
 
+  /** Also reports these findings, which their owner logs. Call it before {@link #start}. */
+  public void include(Supplier<List<Finding>> others) {
+    otherFindings = others;
+  }
+
   public void start() {
-    runner.repeat("kea-checks", Duration.ZERO, CHECK_INTERVAL, this::run);
+    runner.repeat("kea-checks", Duration.ZERO, FindingSender.INTERVAL, this::run);
   }
 
   private void run() throws InterruptedException {
@@ -70,9 +67,8 @@ public final class FindingReporter implements AutoCloseable {
       logChanges(next);
       changeListener.accept(next);
       findings = next;
-      dueNanos = scheduler.nanoTime();
     }
-    if (scheduler.nanoTime() - dueNanos >= 0 && mayReport.getAsBoolean()) {
+    if (mayReport.getAsBoolean()) {
       report();
     }
   }
@@ -92,16 +88,10 @@ public final class FindingReporter implements AutoCloseable {
 
   private void report() throws InterruptedException {
     try {
-      cluster.reportFindings(source, feeder, findings);
+      sender.update(Stream.concat(otherFindings.get().stream(), findings.stream()).toList());
     } catch (ApiException e) {
-      if (e.kind() == ApiException.Kind.NOT_FOUND || e.kind() == ApiException.Kind.UNREACHABLE) {
-        return; // the feed has no session either, and logs why
-      }
-      if (!findings.isEmpty()) {
-        warnNotReported(String.valueOf(e.getMessage()));
-      }
+      warnNotReported(String.valueOf(e.getMessage()));
     }
-    dueNanos = scheduler.nanoTime() + REPEAT_INTERVAL.toNanos();
   }
 
   private void warnNotReported(String reason) {

@@ -22,8 +22,6 @@ public final class KeaChecker {
   private static final Duration SOCKET_GRACE = Duration.ofSeconds(30);
   private static final Duration GRANTS_INTERVAL = Duration.ofSeconds(30);
 
-  // A node refuses a report with more.
-  private static final int FINDINGS_MAX = 16;
   private static final Set<KeaRequirement> LEASE_FILE_REQUIREMENTS =
       Set.of(KeaRequirement.LEASE_FILE, KeaRequirement.MEMFILE, KeaRequirement.MISSED_GRANTS);
 
@@ -150,7 +148,6 @@ public final class KeaChecker {
     return problems.entrySet().stream()
         .filter(problem -> !accepted.contains(problem.getKey()))
         .map(problem -> problem.getKey().violatedBy(problem.getValue()))
-        .limit(FINDINGS_MAX)
         .toList();
   }
 }

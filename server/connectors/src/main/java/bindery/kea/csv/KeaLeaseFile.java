@@ -23,8 +23,11 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads the rows of one Kea lease file through an open descriptor, so that renames do not affect
@@ -32,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  * order, except for the {@link SortedRows} at the start. Not thread-safe; the caller closes it.
  */
 final class KeaLeaseFile implements Closeable {
+  private static final Logger LOG = LoggerFactory.getLogger(KeaLeaseFile.class);
+  private static final int TORN_ROWS_LOGGED_MAX = 10;
   private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
   private static final String HEADER_START = "address,duid,";
 
@@ -53,6 +58,7 @@ final class KeaLeaseFile implements Closeable {
   private @Nullable LastRowIndex lastRows; // null once the indexed rows are read
   private long rowsBefore; // in earlier files
   private long indexedLines;
+  private long tornRows;
 
   private KeaLeaseFile(Path path, IdentifiedFile opened, int sortBufferBytes) throws IOException {
     name = path.toString();
@@ -163,7 +169,7 @@ final class KeaLeaseFile implements Closeable {
           lines.isTooLong()
               ? new Malformed(
                   line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
-              : parseRow(lines.bytes(), line, variables);
+              : parseRow(withoutTornRow(lines.bytes(), line), line, variables);
     }
     bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
     return entry;
@@ -191,12 +197,14 @@ final class KeaLeaseFile implements Closeable {
     }
     long size = channel.size();
     while (lines.offset() < size && nextLine()) {
-      String address = addressOf(lines.bytes());
+      byte[] text = lines.bytes();
+      byte[] row = Objects.requireNonNullElse(requireColumns().rowAfterTornRow(text), text);
+      String address = addressOf(row);
       if (!address.isEmpty()) {
         index.add(address, before + lines.lineNumber());
       }
       if (!variables.isEmpty()) {
-        trySplit(lines.bytes()).ifPresent(cells -> rewritten.add(cells, lines.lineNumber()));
+        trySplit(row).ifPresent(cells -> rewritten.add(cells, lines.lineNumber()));
       }
     }
     lastRows = index;
@@ -307,6 +315,21 @@ final class KeaLeaseFile implements Closeable {
     return lines.hasPartialLine()
         ? Optional.of(new Ignored(LineRange.of(name, lines.lineNumber() + 1), Ignored.UNFINISHED))
         : Optional.empty();
+  }
+
+  private byte[] withoutTornRow(byte[] text, LineRange line) {
+    byte[] row = requireColumns().rowAfterTornRow(text);
+    if (row == null) {
+      return text;
+    }
+    if (tornRows++ < TORN_ROWS_LOGGED_MAX) {
+      LOG.warn(
+          "event=row_warning {}: the line begins with a part of another row, as after a full disk;"
+              + " the whole row after it is fed; Kea drops this line when it next loads the file, and then lacks the lease until"
+              + " the client renews; check the disk",
+          line);
+    }
+    return row;
   }
 
   private FeedEntry parseRow(byte[] row, LineRange line, RelayVariables variables) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Maps the column names in the header of a Kea lease file to their positions, and splits rows into
@@ -53,6 +54,8 @@ final class LeaseFileColumns {
    * exceeds this limit or was cut within the first columns, which are all validated.
    */
   private static final int EXTRA_COLUMNS_MAX = 4;
+
+  private static final int[] NO_STARTS = {};
 
   private static final Pattern OTHER_SEPARATOR = Pattern.compile("\\W*address\"?([;\t| ])\\W*duid");
 
@@ -153,6 +156,12 @@ final class LeaseFileColumns {
       throw wrongCount(cells);
     }
     return new LeaseRowCells(this, row, starts, cells);
+  }
+
+  /** Returns the whole row that follows a part of another row in this line; see {@link TornRow}. */
+  byte @Nullable [] rowAfterTornRow(byte[] line) {
+    int surplus = findCells(line, NO_STARTS, Integer.MAX_VALUE) - count;
+    return hasKeaOrder && surplus > 0 ? TornRow.findWholeRow(line, surplus) : null;
   }
 
   /**

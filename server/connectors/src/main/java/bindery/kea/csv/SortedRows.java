@@ -160,6 +160,9 @@ public final class SortedRows {
 
     // Returns false if the row ends the sorted part.
     private boolean add(LineReader lines) {
+      if (columns.rowAfterTornRow(lines.bytes()) != null) {
+        return false; // the line does not begin with the address of its row
+      }
       long subnetId;
       try {
         LeaseRowCells cells = columns.splitRequired(lines.bytes());

@@ -63,12 +63,13 @@ final class LeaseFileColumnsTest {
   }
 
   @Test
-  void row_truncatedAnywhereAndJoinedWithNext_isMalformed() throws Exception {
+  void row_truncatedAnywhereAndJoinedWithNext_isTheNextRowOrMalformed() throws Exception {
     String first = KeaCsvRows.address(KeaCsvRows.cell("user_context", KeaCsvRows.CONTEXT));
+    FeedEntry next = read(KeaCsvRows.HEADER, KeaCsvRows.prefix());
     for (int cut = first.indexOf(','); cut < first.length(); cut++) {
       assertThat(read(KeaCsvRows.HEADER, first.substring(0, cut) + KeaCsvRows.prefix()))
           .as(first.substring(0, cut))
-          .isInstanceOf(Malformed.class);
+          .matches(entry -> entry instanceof Malformed || entry.equals(next));
     }
   }
 
