@@ -7,6 +7,8 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.process.RestartableProcess;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -168,6 +170,66 @@ final class DhcpServerFilesIT {
             .collect(Collectors.joining(", "));
     return "3fff:4:%d::,%s,4294967295,6062192895,4,4294967295,2,1,48,0,0,%s,,0,{ \"ISC\": { \"relays\": [ %s ] } },,\n"
         .formatted(number, duid, hostname, relays.replace(",", "&#x2c"));
+  }
+
+  @Test
+  void unreadableKeaRow_warnsAlsoAfterARestart_untilTheFileIsRewritten() throws Exception {
+    String good = KEA_HEADER + keaRow(70, "00:03:00:01:02:00:5e:40:00:70", "", 1, "");
+    checkUnreadableEntry("kea-csv", good, "3fff:4:71::,00:03\n", 3);
+  }
+
+  @Test
+  void unreadableDhcpdLease_warnsAlsoAfterARestart_untilTheFileIsRewritten() throws Exception {
+    String good = DHCPD_HEADER + ia(0x70, "2001:db8:70::1");
+    checkUnreadableEntry("dhcpd", good, ia(0x71, "no-address"), good.lines().count() + 1);
+  }
+
+  private static void checkUnreadableEntry(String kind, String good, String bad, long line)
+      throws Exception {
+    String source = "unreadable-" + kind;
+    Path file = write(source + ".leases", good);
+    List<String> command =
+        List.of(
+            program.binDirectory().resolve("bindery").toString(),
+            "feed",
+            kind,
+            file.toString(),
+            "--follow",
+            "--source=" + source,
+            "--position=" + directory.resolve(source + ".position"),
+            "--server=" + api);
+    try (var feeder =
+        new RestartableProcess(source, command, Map.of(), directory.resolve(source + ".log"))) {
+      feeder.start();
+      feeder.awaitLog("resynced");
+      assertThat(rowWarnings(source)).isEmpty();
+
+      Files.writeString(file, bad, StandardOpenOption.APPEND);
+      await().atMost(TIMEOUT).until(() -> !rowWarnings(source).isEmpty());
+      assertThat(rowWarnings(source).get(0))
+          .contains(file + ":" + line, "history is unknown", "reload the feeder");
+
+      feeder.stop();
+      feeder.start();
+      feeder.awaitLog("event=resync_incomplete");
+      await().atMost(TIMEOUT).until(() -> !rowWarnings(source).isEmpty());
+
+      feeder.stop();
+      write(source + ".leases", good);
+      feeder.start();
+      await().atMost(TIMEOUT).until(() -> rowWarnings(source).isEmpty());
+    }
+    run(0, "source remove " + source); // its stopped feeder would add warnings to other tests
+  }
+
+  private static List<String> rowWarnings(String source) throws IOException {
+    List<String> warnings = new ArrayList<>();
+    new ObjectMapper()
+        .readTree(run("status -o json").out())
+        .findValues("warnings")
+        .forEach(list -> list.forEach(warning -> warnings.add(warning.asText())));
+    warnings.removeIf(text -> !text.contains(source + " fails the check unreadable-row"));
+    return warnings;
   }
 
   // Kea 2.2 grants and writes each of these leases.

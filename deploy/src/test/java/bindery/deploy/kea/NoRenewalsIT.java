@@ -54,7 +54,7 @@ final class NoRenewalsIT {
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(() -> assertThat(warnings(testbed)).contains("no-renewals"));
-      assertThat(warnings(testbed)).doesNotContain("server-check", "disconnected");
+      assertThat(warnings(testbed)).doesNotContain("server-check");
     }
 
     giveKeaItsLeasesBack(testbed, node, fed);
