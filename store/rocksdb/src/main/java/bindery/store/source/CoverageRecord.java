@@ -18,6 +18,8 @@ import bindery.store.model.SourceMode;
  *
  * <p>A coverage begins as <i>interrupted</i>, and each new epoch or resync interrupts it again. The
  * next confirmation ends that. Unless it names an earlier start, the time in between becomes a gap.
+ * That start does not count if the feeder misses updates, or if its server's clock is far behind.
+ * {@link FeederRecord} drops confirmations while the source is incomplete or being swept.
  * Invariant: each second before {@code accounted_until} is covered or in a gap, and a coverage that
  * was never confirmed is interrupted.
  *

@@ -25,8 +25,8 @@ import java.util.List;
  * Owns one feeder's part of its source's row while a log entry changes it. The lease rules get it
  * as the sender of an exchange.
  *
- * <p>A feeder has one of three roles. Its first session chooses one, and only the last transition
- * changes it:
+ * <p>A feeder has one of three roles. Its first session chooses one. An import can later become
+ * live:
  *
  * <pre>
  * from     event                                                   to
@@ -35,8 +35,8 @@ import java.util.List;
  * import   a long-running session, a heartbeat or a confirmation   live
  * </pre>
  *
- * <p>Only a <i>live</i> feeder confirms history. A <i>guest</i> sends only exchanges, and is
- * removed when its host takes over the owner's name. The other two roles can resync:
+ * <p>Only a <i>live</i> feeder confirms history. Only the exchanges of a <i>guest</i> apply, and a
+ * takeover removes the guest that it names. The other two roles can resync:
  *
  * <pre>
  * from        event                                   to          sweep

@@ -8,9 +8,9 @@ import bindery.store.model.LevelRules;
 import java.util.function.Predicate;
 
 /**
- * Applies the start and the end of resyncs in one log entry. A resync removes nothing itself. It
- * marks the leases that it reports ({@link SyncMarks}), and its end starts a sweep of the others,
- * but only if the resync was complete. The sweep decides which of them it may remove.
+ * Applies the start and the end of resyncs in one log entry. A resync marks the leases that it
+ * reports ({@link SyncMarks}). Only a sweep removes the others, and only the end of a complete
+ * resync starts one.
  */
 public final class Resyncs {
   private final PendingJobs jobs;

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * FED          a restore, or a loss of acknowledged updates   PARTLY_FED
  * </pre>
  *
+ * <p>A resync that a new epoch aborts is no longer open, and changes nothing here.
+ *
  * <p>The fields form these groups:
  *
  * <ul>
@@ -42,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  *       sweep_steps} the steps that may have removed leases. Invariant: neither decreases, and no
  *       feeder has a higher generation.
  *   <li><b>Contact:</b> {@code follows} and {@code long_running} say that a feeder should be
- *       running, and {@code last_item_millis} when one last sent an item; see {@link
- *       SourceLiveness}. Invariant: the flags are never cleared. A guest sets only {@code
- *       last_guest_exchange}.
+ *       running, and {@code last_item_millis} when one last sent an item other than a confirmation;
+ *       see {@link SourceLiveness}. Invariant: the flags are never cleared. A guest sets only
+ *       {@code last_guest_exchange}.
  *   <li><b>Feeders:</b> {@code feeders}, and {@code uncovered_since} for the time without a live
  *       one. Invariant: names and ids are unique.
  *   <li><b>Diagnostics:</b> {@code skew_millis} and {@code ahead}. No rule reads them.
