@@ -12,6 +12,8 @@ import org.rocksdb.Cache;
 public final class RocksDbFixture implements AutoCloseable {
   static final long MEMTABLE_BYTES = 4L << 20;
 
+  private static final long CLOSE_SECONDS_MAX = 60;
+
   private final Cache cache;
   private final RocksDbHandle database;
 
@@ -44,6 +46,11 @@ public final class RocksDbFixture implements AutoCloseable {
   @Override
   public void close() {
     database.release();
+    // The thread that aborts the compaction of a damaged file keeps the database open, and writes
+    // to its directory.
+    if (!database.awaitClosed(CLOSE_SECONDS_MAX)) {
+      throw new IllegalStateException("the database is still in use; close each view first");
+    }
     cache.close();
   }
 }
