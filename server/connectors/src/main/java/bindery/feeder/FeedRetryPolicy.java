@@ -56,11 +56,12 @@ final class FeedRetryPolicy {
 
   /**
    * Replaces {@link #timeoutMessage} while the call waits for a DNS lookup. That time does not
-   * count towards the timeout for opening the session.
+   * count towards the timeout for opening the session. With several servers, a lookup delays a
+   * failover no longer than a silent server does. The lookup continues meanwhile.
    */
   @Nullable String lookupTimeoutMessage(long nowNanos) {
     lookupNanos = nowNanos - awaitingSinceNanos;
-    return isOverdue(DnsLookup.TIMEOUT, nowNanos)
+    return isOverdue(serverCount > 1 ? options.openTimeout() : DnsLookup.TIMEOUT, nowNanos)
         ? DnsLookup.describeTimeout(Duration.ofNanos(lookupNanos)) + describeEarlierError(nowNanos)
         : null;
   }

@@ -46,6 +46,12 @@ final class FeedRetryPolicyTest {
     assertThat(createPolicy(6, 3).lookupTimeoutMessage(3 * SECOND)).contains("DNS lookup");
   }
 
+  @Test
+  void lookupTimeout_withAnotherServer_isThatOfASession() {
+    assertThat(createPolicy(600, 3).lookupTimeoutMessage(10 * SECOND)).isNull();
+    assertThat(createPolicy(600, 3).lookupTimeoutMessage(11 * SECOND)).contains("DNS lookup");
+  }
+
   // Nodes close TLS connections after about an hour, which needs no warning.
   @Test
   void hasFailedRepeatedly_secondConsecutiveFailure_isTrue() {
