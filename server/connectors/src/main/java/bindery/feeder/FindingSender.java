@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 /**
  * Keeps the cluster's copy of a feeder's findings current. The nodes show each as the source
  * warning {@code server-check}. A feeder has one sender, because each report replaces the previous
- * one. Not thread-safe.
+ * one. Thread-safe.
  */
 public final class FindingSender {
   /** How often a feeder should call {@link #update}. */
@@ -44,7 +44,8 @@ public final class FindingSender {
    *
    * @throws ApiException if the cluster refuses a report that has findings
    */
-  public void update(List<Finding> findings) throws ApiException, InterruptedException {
+  public synchronized void update(List<Finding> findings)
+      throws ApiException, InterruptedException {
     if (findings.equals(sent) && nanoClock.getAsLong() - dueNanos < 0) {
       return;
     }

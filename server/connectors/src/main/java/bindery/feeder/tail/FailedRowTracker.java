@@ -28,7 +28,7 @@ final class FailedRowTracker {
   static final Duration RESYNC_DELAY_MIN = Duration.ofMinutes(1);
   static final Duration RESYNC_DELAY_MAX = Duration.ofHours(1);
 
-  private static final int PROBLEM_CHARS_MAX = 500;
+  private static final int PROBLEM_CHARS_MAX = 400;
 
   private final LongSupplier nanoClock;
 
@@ -120,7 +120,7 @@ final class FailedRowTracker {
         (problem.length() > PROBLEM_CHARS_MAX
                 ? problem.substring(0, PROBLEM_CHARS_MAX) + "..."
                 : problem)
-            + ". The lease in this row is missing from answers. Meanwhile, a resync removes no"
+            + ". The lease in this row may be missing from answers. Meanwhile, a resync removes no"
             + " lease, and the source's history is unknown. This ends when the DHCP server has"
             + " cleaned up its lease file. If the row stays, correct or delete its lease in the"
             + " server, and reload the feeder";

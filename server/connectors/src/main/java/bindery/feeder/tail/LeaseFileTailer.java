@@ -175,10 +175,10 @@ public final class LeaseFileTailer {
     return this;
   }
 
-  private void sendFindings(FindingSender to) throws InterruptedException {
+  private void sendFindings(FindingSender to, List<Finding> findings) throws InterruptedException {
     try {
       if (guard.holdsName()) {
-        to.update(findings());
+        to.update(findings);
       }
     } catch (ApiException e) {
       if (reportWarnings.admits()) {
@@ -269,7 +269,10 @@ public final class LeaseFileTailer {
       FindingSender to = sender;
       if (to != null) {
         runner.repeat(
-            "row-findings", Duration.ZERO, FindingSender.INTERVAL, () -> sendFindings(to));
+            "row-findings",
+            Duration.ZERO,
+            FindingSender.INTERVAL,
+            () -> sendFindings(to, findings()));
       }
       Optional<SavedPosition> saved = loadPosition();
       lifecycle.run(new Sessions(saved), saved.stream().mapToLong(SavedPosition::epoch).findAny());
@@ -278,8 +281,21 @@ public final class LeaseFileTailer {
         throw e;
       }
     } finally {
-
+      withdrawFindings();
       reporter.accept(progress.statusLine());
+    }
+  }
+
+  // After a rollback, the feeder may be one that never replaces them. A later start finds the row
+  // again.
+  private void withdrawFindings() {
+    FindingSender to = sender;
+    if (to != null && !findings().isEmpty()) {
+      try {
+        sendFindings(to, List.of());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
     }
   }
 

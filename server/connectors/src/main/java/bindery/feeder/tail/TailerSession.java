@@ -366,7 +366,7 @@ final class TailerSession {
       isSwept = false;
       failedFileNumber = tracker.rejectedFile();
     }
-    boolean mayHelp = options.isAuthoritative() && !isSwept && failedRows.mayCleanupHelp();
+    boolean mayHelp = !isSwept && failedRows.mayCleanupHelp();
     isCleanedUp = mayHelp && current.isCleanedUp(failedFileNumber);
     if (isCleanedUp || failedRows.isResyncDue()) {
       reporter.accept(
