@@ -273,6 +273,11 @@ public final class QueryStoreFixture implements AutoCloseable {
     return sync(source, 2, Item.newBuilder().setEndSync(EndSync.newBuilder().setIncomplete(true)));
   }
 
+  /** Sends one exchange in the sync that {@link #beginSync} has begun, instead of its end. */
+  public QueryStoreFixture feedInSync(String source, Exchange.Builder exchange) {
+    return sync(source, 2, Item.newBuilder().setExchange(exchange));
+  }
+
   private QueryStoreFixture sync(String source, long itemSequence, Item.Builder item) {
     apply(
         Command.newBuilder()

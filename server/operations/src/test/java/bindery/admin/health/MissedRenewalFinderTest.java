@@ -203,6 +203,22 @@ final class MissedRenewalFinderTest {
   }
 
   @Test
+  void clientThatRebindsAtAnotherSource_explainsTheSilence() {
+    grant(1, 40, LIFETIME);
+    assertThat(runUntil(480)).hasSize(1);
+
+    Lease other = QueryStoreFixture.address("2001:db8:a::ffff", LIFETIME, LIFETIME);
+    store
+        .beginSync("successor")
+        .feedInSync(
+            "successor",
+            exchange(1, LIFETIME).setLeases(0, other.toBuilder().setGranted(NOW + now)));
+
+    assertThat(runUntil(490)).isEmpty();
+    assertThat(runUntil(3 * LIFETIME)).isEmpty();
+  }
+
+  @Test
   void grantInTheFuture_hidesNothing() {
     store.feed(
         exchange(99, LIFETIME)

@@ -14,12 +14,13 @@ import java.util.Map;
 /**
  * Describes a client's newest grant or renewal. Both times are cluster time, in seconds since 2000.
  *
- * @param validEnd {@link Long#MAX_VALUE} for an infinite lease
+ * @param validEnd {@link Long#MAX_VALUE} if the client need not renew at this source
  */
 public record LastGrant(long granted, long validEnd) {
   /**
-   * Returns one for each binding of a {@link BindingSample}, by source id. A client counts only for
-   * the sources of its newest lease, because it may have moved to another server.
+   * Returns one for each binding of a {@link BindingSample}, by source id. A client whose newest
+   * lease is another source's has moved to that server. Its old source gets that grant too, which
+   * explains why no renewal arrives there.
    */
   public static Map<Integer, List<LastGrant>> sampleBySource(
       PinnedSnapshot pinned, AnswerClocks clocks) {
@@ -31,11 +32,17 @@ public record LastGrant(long granted, long validEnd) {
               Collections.max(
                   clocks.toClusterTime(stored).leases().values(),
                   Comparator.comparingLong(LeaseRecord::granted));
-          for (LeaseSource source : newest.sources()) {
-            bySource
-                .computeIfAbsent(source.id(), unused -> new ArrayList<>())
-                .add(new LastGrant(newest.granted(), newest.validEnd()));
-          }
+          stored.leases().values().stream()
+              .flatMap(lease -> lease.sources().stream())
+              .map(LeaseSource::id)
+              .distinct()
+              .forEach(
+                  source -> {
+                    long validEnd = newest.isHeldBy(source) ? newest.validEnd() : Long.MAX_VALUE;
+                    bySource
+                        .computeIfAbsent(source, unused -> new ArrayList<>())
+                        .add(new LastGrant(newest.granted(), validEnd));
+                  });
         });
     return bySource;
   }
