@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests two feeders with one name where the node or one feeder is of the previous release, which
- * has no guests. {@code deploy/upgrade} builds the release and passes the path of its tarball.
+ * Tests two feeders with one name where the node or one feeder is of 0.7.0, which has no guests.
+ * {@code deploy/upgrade} builds the release and passes the path of its tarball.
  */
 final class MixedFeedersLong {
   private static final String LINK = "2001:db8:a::1";
