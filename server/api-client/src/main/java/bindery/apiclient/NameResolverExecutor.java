@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs the DNS lookups of one gRPC channel, and tells whether one is running. The channel's own
+ * Runs the DNS lookups of one gRPC channel, and reports whether one is running. The channel's own
  * state is CONNECTING during both the lookup and the connection attempt. Each lookup has its own
  * daemon thread, so there is nothing to close. Thread-safe.
  */

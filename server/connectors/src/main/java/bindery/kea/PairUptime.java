@@ -37,7 +37,8 @@ final class PairUptime {
     if (!monitor.hasPartner()) {
       return Optional.empty();
     }
-    // In this order, a sign of life after a restart is never seen without that restart.
+    // Read in this order, so that a write or response after a restart is never seen without that
+    // restart.
     long aliveMillis = Math.max(leaseFile.lastModified(), monitor.respondedMillis());
     long loadedMillis = monitor.loadedMillis();
     if (loadedMillis != lastLoadedMillis) {
