@@ -3,6 +3,7 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
+import bindery.model.VisibleText;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
@@ -37,6 +38,12 @@ public final class FindingSender {
     this.feeder = feeder;
     this.nanoClock = nanoClock;
     dueNanos = nanoClock.getAsLong();
+  }
+
+  /** Escapes and shortens text from a server's files, so that a node accepts it in a finding. */
+  public static String toMessageText(String text, int charsMax) {
+    String visible = VisibleText.of(text);
+    return visible.length() > charsMax ? visible.substring(0, charsMax) + "..." : visible;
   }
 
   /**

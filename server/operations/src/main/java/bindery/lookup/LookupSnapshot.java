@@ -1,6 +1,5 @@
 package bindery.lookup;
 
-import bindery.log.v1.Feeder;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.DhcpTime;
@@ -9,6 +8,7 @@ import bindery.query.ReadRefusedException;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.model.SourceMode;
 import bindery.store.model.Topology;
 import bindery.v1.LookupSummary;
 import java.util.ArrayList;
@@ -140,7 +140,7 @@ final class LookupSnapshot implements AutoCloseable {
     for (Source source : sources) {
       String name = "source " + source.getName();
       boolean isLoading = state != SyncState.FED && !source.getFed();
-      if (isLoading && source.getFeedersList().stream().anyMatch(Feeder::getSyncOpen)) {
+      if (isLoading && SourceMode.isResyncing(source)) {
         warnings.add(name + " is in its first resync, so some of its leases are missing");
       } else if (isLoading && source.getPartlyFed()) {
         warnings.add("the first resync of " + name + " was incomplete, so leases may be missing");

@@ -1,8 +1,8 @@
 package bindery.feeder.tail;
 
 import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FindingSender;
 import bindery.model.Backoff;
-import bindery.model.VisibleText;
 import bindery.v1.Finding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
@@ -115,11 +115,8 @@ final class FailedRowTracker {
     if (shownFailure.isEmpty()) {
       return List.of();
     }
-    String problem = VisibleText.of(shownFailure);
     String message =
-        (problem.length() > PROBLEM_CHARS_MAX
-                ? problem.substring(0, PROBLEM_CHARS_MAX) + "..."
-                : problem)
+        FindingSender.toMessageText(shownFailure, PROBLEM_CHARS_MAX)
             + ". The lease in this row may be missing from answers. Meanwhile, a resync removes no"
             + " lease, and the source's history is unknown. This ends when the DHCP server has"
             + " cleaned up its lease file. If the row stays, correct or delete its lease in the"

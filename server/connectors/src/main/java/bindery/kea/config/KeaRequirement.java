@@ -1,6 +1,6 @@
 package bindery.kea.config;
 
-import bindery.model.VisibleText;
+import bindery.feeder.FindingSender;
 import bindery.v1.Finding;
 import java.util.Arrays;
 import java.util.List;
@@ -263,11 +263,7 @@ public enum KeaRequirement {
 
   /** Builds the finding for a problem, whose text may quote Kea's configuration. */
   public Finding violatedBy(String problem) {
-    String visible = VisibleText.of(problem);
-    String shown =
-        visible.length() > PROBLEM_LENGTH_MAX
-            ? visible.substring(0, PROBLEM_LENGTH_MAX) + "..."
-            : visible;
+    String shown = FindingSender.toMessageText(problem, PROBLEM_LENGTH_MAX);
     return Finding.newBuilder()
         .setName(label())
         .setMessage(shown + ". " + effect + ". " + fullRemedy().replace("`", ""))
