@@ -19,6 +19,7 @@ import bindery.wire.WireVectors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,7 @@ final class BulkQueryRoundsTest {
     receiver.omitted =
         IntStream.range(0, count)
             .mapToObj(i -> Ipv6Prefix.parse("3fff:" + i + "::/56"))
-            .collect(Collectors.toSet());
+            .collect(Collectors.toCollection(HashSet::new));
     List<QueryKey> asked = new CopyOnWriteArrayList<>();
     Function<LeaseQuery, List<MessageBuilder>> answer =
         query -> {
@@ -130,9 +131,13 @@ final class BulkQueryRoundsTest {
         DelegationSync delegationSync = delegationSync(server, List.of(), HOST)) {
       assertThat(delegationSync.queryOnce()).isPresent();
       assertThat(delegationSync.queryOnce()).isPresent();
-    }
+      assertThat(asked).hasSize(count).doesNotHaveDuplicates();
 
-    assertThat(asked).hasSize(count).doesNotHaveDuplicates();
+      Ipv6Prefix fresh = Ipv6Prefix.parse("3fff:f00::/56");
+      receiver.omitted.add(fresh);
+      assertThat(delegationSync.queryOnce()).isPresent();
+      assertThat(asked.get(count)).isEqualTo(new QueryKey.ByAddress(fresh.address()));
+    }
   }
 
   @Test

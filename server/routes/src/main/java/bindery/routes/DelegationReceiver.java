@@ -36,7 +36,7 @@ interface DelegationReceiver {
   boolean endRound(
       Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered);
 
-  /** Returns the prefixes of these subjects that a fallback server has reported, but now omits. */
+  /** Returns the prefixes of these subjects that have a route, but that a fallback server omits. */
   Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects);
 
   /** Receives the binding that a fallback server has for the first address of an omitted prefix. */

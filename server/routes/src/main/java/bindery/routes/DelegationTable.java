@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  * claim has the only next hop. The silence of such a fallback server therefore withdraws no claim
  * that the cluster reported. The server must say that the client has moved, or give the prefix, or
  * one around it, to another client.
+ *
+ * <p>The claims that stay in this way add up, and the next answer of a node lacks them all. So the
+ * remove limit is applied to the fallback server's answer that first omits them, and not again.
  */
 final class DelegationTable {
   /** The number of prefixes that are stored beyond the route limit. */
@@ -62,6 +66,9 @@ final class DelegationTable {
   private final PrefixWarnings uncertainPorts = new PrefixWarnings();
   private final Set<QuerySubject> unconfirmed = new HashSet<>();
   private final Set<QuerySubject> inconsistent = new HashSet<>();
+
+  // The claimed prefixes that a fallback server has stopped reporting, within the remove limit.
+  private final Set<Ipv6Prefix> droppedByFallback = new HashSet<>();
 
   private Map<Target, Change> changes = new HashMap<>();
   private boolean isInRound;
@@ -148,7 +155,7 @@ final class DelegationTable {
 
   void retain(Set<QuerySubject> subjects) {
     unconfirmed.retainAll(subjects);
-    removeAll((prefix, claim) -> !subjects.contains(claim.subject())).forEach(plan::remove);
+    removeAll((prefix, claim) -> !subjects.contains(claim.subject()), plan::remove);
   }
 
   void beginRound() {
@@ -188,13 +195,33 @@ final class DelegationTable {
     unconfirmed.addAll(unanswered);
     if (!complete.isEmpty()) {
       removeAll(
-              (prefix, claim) ->
-                  claim.round() != round
-                      && complete.contains(claim.subject())
-                      && !(byFallback.contains(claim.subject()) && survivesFallback(prefix, claim)))
-          .forEach(plan::markMissing);
+          (prefix, claim) ->
+              claim.round() != round
+                  && complete.contains(claim.subject())
+                  && !(byFallback.contains(claim.subject()) && survivesFallback(prefix, claim)),
+          this::withdraw);
+      recordDropped(byFallback);
     }
     return !hasDroppedChanges;
+  }
+
+  private void withdraw(Ipv6Prefix prefix) {
+    if (droppedByFallback.contains(prefix)) {
+      plan.remove(prefix);
+    } else {
+      plan.markMissing(prefix);
+    }
+  }
+
+  private void recordDropped(Set<QuerySubject> byFallback) {
+    Set<Ipv6Prefix> dropped = omittedByFallback(byFallback);
+    dropped.removeIf(
+        prefix ->
+            droppedByFallback.contains(prefix)
+                || !Objects.requireNonNull(claims.get(prefix)).isFromFallback());
+    if (!plan.exceedsRemoveLimit(dropped.size())) {
+      droppedByFallback.addAll(dropped);
+    }
   }
 
   private boolean survivesFallback(Ipv6Prefix prefix, Claim claim) {
@@ -206,16 +233,22 @@ final class DelegationTable {
             prefix, outer -> claims.containsKey(outer) && !claims.get(outer).isFromCluster());
   }
 
+  /** Returns the prefixes of these subjects that the last answer lacked, as a new set. */
   Set<Ipv6Prefix> omittedByFallback(Set<QuerySubject> subjects) {
-    return claims.entrySet().stream()
-        .filter(
-            entry -> isOmitted(entry.getValue()) && subjects.contains(entry.getValue().subject()))
-        .map(Map.Entry::getKey)
-        .collect(Collectors.toSet());
+    Set<Ipv6Prefix> omitted = new HashSet<>();
+    if (!subjects.isEmpty()) {
+      claims.forEach(
+          (prefix, claim) -> {
+            if (isOmitted(claim) && subjects.contains(claim.subject())) {
+              omitted.add(prefix);
+            }
+          });
+    }
+    return omitted;
   }
 
   private boolean isOmitted(Claim claim) {
-    return claim.isFromFallback() && claim.round() != round;
+    return claim.round() != round;
   }
 
   /** Withdraws an omitted prefix if another client holds it, or if its client has moved. */
@@ -230,10 +263,14 @@ final class DelegationTable {
       return;
     }
     ClientLocation location = ClientLocation.of(data, relayIds, seconds.getAsInt());
-    boolean hasMoved = !location.hops().isEmpty() && !location.hasSamePath(claim.location());
+    // Kea's relay data can be older than the cluster's, so it is compared only with Kea's own.
+    boolean hasMoved =
+        claim.isFromFallback()
+            && !location.hops().isEmpty()
+            && !location.hasSamePath(claim.location());
     if (hasMoved || claim.holder() != holder(data)) {
+      withdraw(prefix);
       removeClaims(prefix);
-      plan.markMissing(prefix);
     }
   }
 
@@ -349,6 +386,7 @@ final class DelegationTable {
     if (latest != null && latest.holder() != holder) {
       plan.invalidateAdopted(prefix);
     }
+    droppedByFallback.remove(prefix);
     // Otherwise the claim of a subject that no longer answers would outlive the lease.
     Claim rest = without(latest, superseded.or(claim -> unconfirmed.contains(claim.subject())));
     store(
@@ -378,8 +416,8 @@ final class DelegationTable {
     return wanted.test(latest) || (earlier != null && any(earlier, wanted));
   }
 
-  /** Removes these claims, and returns the prefixes that have no claim left. */
-  private List<Ipv6Prefix> removeAll(BiPredicate<Ipv6Prefix, Claim> test) {
+  /** Removes these claims, and reports each prefix that has no claim left. */
+  private void removeAll(BiPredicate<Ipv6Prefix, Claim> test, Consumer<Ipv6Prefix> onUnclaimed) {
     List<Ipv6Prefix> unclaimed = new ArrayList<>();
     for (Map.Entry<Ipv6Prefix, Claim> entry : claims.entrySet()) {
       Predicate<Claim> unwanted = claim -> test.test(entry.getKey(), claim);
@@ -393,8 +431,7 @@ final class DelegationTable {
         }
       }
     }
-    unclaimed.forEach(this::removeClaims);
-    return unclaimed;
+    unclaimed.forEach(onUnclaimed.andThen(this::removeClaims));
   }
 
   private void store(Ipv6Prefix prefix, Claim latest) {
@@ -405,6 +442,7 @@ final class DelegationTable {
 
   private void removeClaims(Ipv6Prefix prefix) {
     claims.remove(prefix);
+    droppedByFallback.remove(prefix);
     clearStatus(prefix);
   }
 
@@ -466,7 +504,7 @@ final class DelegationTable {
   /** Removes expired claims and recomputes all routes, for example after interfaces changed. */
   void recompute() {
     int now = seconds.getAsInt();
-    removeAll((prefix, claim) -> claim.expiry() <= now).forEach(plan::remove);
+    removeAll((prefix, claim) -> claim.expiry() <= now, plan::remove);
     claims.forEach(this::updatePlan);
   }
 

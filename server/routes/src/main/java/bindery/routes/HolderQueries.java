@@ -10,9 +10,9 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Asks a fallback server who holds the prefixes that its bulk answers no longer contain. The
- * prefixes take turns, so a server that has lost all its leases gets a limited load. Not
- * thread-safe.
+ * Asks a fallback server who holds the prefixes that its bulk answers omit. The prefixes take
+ * turns, so a server that has lost all its leases gets a limited load. A newly omitted prefix goes
+ * first, because the other subnets of a shared network are omitted in every round. Not thread-safe.
  */
 final class HolderQueries {
   static final int QUERIES_PER_ROUND = 100;
@@ -20,8 +20,8 @@ final class HolderQueries {
   private final RelayScope scope;
   private final NodeDetector nodes;
 
-  // The prefix that has waited longest comes first.
-  private final Set<Ipv6Prefix> waiting = new LinkedHashSet<>();
+  // In the order of the next queries.
+  private Set<Ipv6Prefix> waiting = new LinkedHashSet<>();
 
   HolderQueries(RelayScope scope, NodeDetector nodes) {
     this.scope = scope;
@@ -32,11 +32,14 @@ final class HolderQueries {
   void run(
       Requestor requestor, Set<Ipv6Prefix> omitted, BiConsumer<Ipv6Prefix, ClientData> receiver)
       throws InterruptedException {
-    waiting.retainAll(omitted);
-    waiting.addAll(omitted);
+    Set<Ipv6Prefix> queue = new LinkedHashSet<>(omitted);
+    queue.removeAll(waiting);
+    waiting.stream().filter(omitted::contains).forEach(queue::add);
+    waiting = queue;
     try {
       for (Ipv6Prefix prefix : waiting.stream().limit(QUERIES_PER_ROUND).toList()) {
         waiting.remove(prefix);
+        waiting.add(prefix);
         requestor.fetch(
             List.of(scope.holderQuery(prefix)).iterator(),
             (query, time, data) -> {

@@ -144,7 +144,9 @@ final class KernelRouteSync {
                 return checks;
               });
       reinstalled += submitted.get() - refused.size();
-      recordRefusals(refused.stream().filter(refusal -> !refusal.isDuplicate()).toList());
+      List<Refusal> failed = refused.stream().filter(refusal -> !refusal.isDuplicate()).toList();
+      failed.forEach(refusal -> plan.markCheckRefused(refusal.prefix()));
+      scheduleRetry(failed);
     } while (submitted.get() > 0);
     plan.countReinstalled(reinstalled);
     schedule.endCheck();
@@ -204,7 +206,8 @@ final class KernelRouteSync {
               .filter(refusal -> !(refusal.isDuplicate() && plan.wasUnlisted(refusal.prefix())))
               .toList();
       found += all.size() - refused.size();
-      recordRefusals(refused);
+      refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
+      scheduleRetry(refused);
     } while (plan.changeCount() != submitted);
     return found;
   }
@@ -222,7 +225,7 @@ final class KernelRouteSync {
     conflicts = found;
   }
 
-  private void recordRefusals(List<Refusal> refused) {
+  private void scheduleRetry(List<Refusal> refused) {
     if (refused.isEmpty()) {
       return;
     }
@@ -231,7 +234,6 @@ final class KernelRouteSync {
       schedule.requestListing(RETRY_NANOS); // The kernel has a route that the plan does not know.
     }
     schedule.requestCheck(RETRY_NANOS);
-    refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
     if (warningLimit.admits()) {
       LOG.warn(
           "event=routes_refused count={} the kernel refused route changes; retrying in 10 s. The"

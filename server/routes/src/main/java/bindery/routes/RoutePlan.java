@@ -26,6 +26,8 @@ import java.util.function.Predicate;
  *   <li>Routes from an earlier run are adopted, and removed once complete answers lack them.
  *   <li>If answers lack too many routes, those stay until their leases expire, except inside a
  *       reported prefix.
+ *   <li>Neither a refusal nor a listing proves that a route is absent. So the end of a lease
+ *       removes every route that the kernel was ever sent, or was seen to have.
  *   <li>No route is installed beside a foreign route for the same prefix in the same table.
  * </ul>
  *
@@ -56,11 +58,13 @@ public final class RoutePlan {
   private static final int STALE = 8; // installed, but with another next hop, interface or expiry
   private static final int FOREIGN = 16; // a foreign route exists for the prefix
   private static final int REFUSED = 32; // by the kernel, since its routes were last read
-  private static final int ADOPTED = 64; // its next hop comes from an earlier run
+  private static final int ADOPTED = 64; // its next hop comes from an earlier run or lease
   private static final int HELD = 128; // kept only because of the remove limit
   private static final int UNLISTED = 256; // was installed, but the last listing lacks it
   private static final int UNCHECKED = 512; // may be lost, so a check must add it again
   private static final int IN_CHECK = 1_024; // the running check has yet to add it
+  private static final int SUBMITTED =
+      2_048; // the kernel may have the route, even if not INSTALLED
 
   private final int protocol;
   private final int routesMax;
@@ -160,10 +164,10 @@ public final class RoutePlan {
       checkForeign(row, route);
     } else if (!table.hasSameTarget(row, route)) {
       if (table.table(row) != route.table()) {
-        if (table.hasFlag(row, INSTALLED)) {
+        if (table.hasFlag(row, SUBMITTED)) {
           misplaced.add(table.route(row));
         }
-        table.clearFlags(row, INSTALLED | FOREIGN);
+        table.clearFlags(row, INSTALLED | SUBMITTED | FOREIGN);
         checkForeign(row, route);
       }
       table.setTarget(row, route);
@@ -197,18 +201,19 @@ public final class RoutePlan {
   }
 
   /**
-   * Keeps the route from an earlier run for a prefix whose next hop the server does not know, and
-   * returns whether there is one. The next hop must be link-local: a leased address may belong to
-   * another client by now.
+   * Keeps the route from an earlier run, or one that the remove limit holds, for a prefix whose
+   * next hop the server does not know. Returns whether there is one. The next hop must be
+   * link-local: a leased address may belong to another client by now.
    */
   synchronized boolean keepAdopted(Ipv6Prefix prefix, long validLifetime) {
     int row = table.find(prefix);
     if (row < 0
-        || !table.hasFlag(row, ADOPTED)
+        || !table.hasFlag(row, ADOPTED | HELD)
         || table.hasFlag(row, ENDED)
         || !table.route(row).nextHop().isLinkLocal()) {
       return false;
     }
+    table.setFlags(row, ADOPTED);
     claim(row, validLifetime);
     return true;
   }
@@ -256,16 +261,11 @@ public final class RoutePlan {
    */
   synchronized int removeMissing(Predicate<String> isCovered) {
     int now = seconds.getAsInt();
-    long live = 0;
     int missing = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      if (!table.hasFlag(row, ENDED) && table.expiry(row) > now) {
-        live++;
-        missing += isMissing(row, isCovered) ? 1 : 0;
-      }
+      missing += isLive(row, now) && isMissing(row, isCovered) ? 1 : 0;
     }
-    boolean exceedsLimit =
-        missing > REMOVALS_ALWAYS_ALLOWED && missing * 1_000L > live * removeLimitPermille;
+    boolean exceedsLimit = exceedsRemoveLimit(missing);
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
       table.clearFlags(row, HELD);
       if (isMissing(row, isCovered)) {
@@ -274,6 +274,23 @@ public final class RoutePlan {
     }
     endShadowingRoutes(now);
     return heldBack;
+  }
+
+  /** Returns whether one answer may not remove this many routes. */
+  synchronized boolean exceedsRemoveLimit(int count) {
+    if (count <= REMOVALS_ALWAYS_ALLOWED) {
+      return false;
+    }
+    int now = seconds.getAsInt();
+    long live = 0;
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      live += isLive(row, now) ? 1 : 0;
+    }
+    return count * 1_000L > live * removeLimitPermille;
+  }
+
+  @GuardedBy("this") private boolean isLive(int row, int now) {
+    return !table.hasFlag(row, ENDED) && table.expiry(row) > now;
   }
 
   // The longest match wins, so a held route inside a reported prefix would take that client's
@@ -481,7 +498,7 @@ public final class RoutePlan {
     } else {
       table.clearFlags(row, STALE);
     }
-    table.setFlags(row, INSTALLED);
+    table.setFlags(row, INSTALLED | SUBMITTED);
     table.clearFlags(row, UNLISTED);
   }
 
@@ -526,7 +543,7 @@ public final class RoutePlan {
     }
     for (int row = table.next(-1); row >= 0 && changes.size() < count; row = table.next(row)) {
       if (table.hasFlag(row, ENDED) || table.expiry(row) <= now) {
-        if (table.hasFlag(row, INSTALLED)) {
+        if (table.hasFlag(row, SUBMITTED)) {
           changes.add(new RouteChange(RouteChange.Kind.REMOVE, table.route(row), 0));
           removed++;
         }
@@ -536,7 +553,7 @@ public final class RoutePlan {
               ? table.hasFlag(row, STALE)
               : !table.hasFlag(row, FOREIGN))) {
         changes.add(change(row, now));
-        table.setFlags(row, INSTALLED);
+        table.setFlags(row, INSTALLED | SUBMITTED);
         if (table.hasFlag(row, STALE)) {
           table.clearFlags(row, STALE | UNLISTED);
         }
@@ -560,8 +577,7 @@ public final class RoutePlan {
 
   /**
    * Records that the kernel refused a change. It is retried after the next check or listing. After
-   * a refused replacement, the kernel still has the old route, which must be removed when the lease
-   * ends.
+   * a refused replacement, the kernel still has the old route.
    */
   synchronized void markRefused(RouteChange.Kind kind, Ipv6Prefix prefix) {
     refused++;
@@ -573,6 +589,15 @@ public final class RoutePlan {
       table.clearFlags(row, INSTALLED);
     }
     table.setFlags(row, STALE | REFUSED);
+  }
+
+  /**
+   * Records that the kernel refused a check for another reason than a duplicate. Linux validates
+   * the next hop before it looks for a duplicate, so the route may still exist. The retry is
+   * therefore a replacement, which succeeds either way.
+   */
+  synchronized void markCheckRefused(Ipv6Prefix prefix) {
+    markRefused(RouteChange.Kind.REPLACE, prefix);
   }
 
   /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */

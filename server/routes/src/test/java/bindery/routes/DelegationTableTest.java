@@ -348,6 +348,21 @@ final class DelegationTableTest {
     assertThat(routesAfterOmission(on(B, 2, Q))).containsExactly(ON_A);
   }
 
+  private List<String> routesAfterFirstOmission(ClientData holder) {
+    round(A, on(A, 1, P));
+    fallbackRound(A);
+    assertThat(table.omittedByFallback(Set.of(A))).containsExactly(Ipv6Prefix.parse(P));
+    table.onHolder(Ipv6Prefix.parse(P), holder);
+    assertThat(relay.plan.removeMissing(device -> true)).isZero();
+    return relay.routes();
+  }
+
+  @Test
+  void fallback_thatNeverReportedAPrefix_removesItsRouteOnlyForAnotherClient() {
+    assertThat(routesAfterFirstOmission(on(B, 2, P))).isEmpty();
+    assertThat(routesAfterFirstOmission(on(B, 1, P))).containsExactly(ON_A);
+  }
+
   @Test
   void fallback_thatGrantsAReleasedPrefixAgainWithoutRelayData_keepsItsNextHop() {
     round(A, on(A, 1, P));
@@ -365,6 +380,30 @@ final class DelegationTableTest {
     fallbackRound(A);
 
     assertThat(relay.routes()).containsExactly(ON_A);
+  }
+
+  /** A node reports 100 prefixes, then Kea these numbers of them, and then the node the last. */
+  private static int routesAfterFallback(int... counts) {
+    RoutePipelineFixture router =
+        new RoutePipelineFixture(100, false, 100, port("eth1", 1, "2001:db8:a::1/64"));
+    for (int poll = -1; poll <= counts.length; poll++) {
+      boolean isKea = poll >= 0 && poll < counts.length;
+      int count = poll < 0 ? 100 : counts[Math.min(poll, counts.length - 1)];
+      router.table.beginRound();
+      for (int i = 0; i < count; i++) {
+        router.table.onAnswer(A, on(A, i + 1, "3fff:" + i + "::/56"), isKea);
+      }
+      assertThat(router.table.endRound(Set.of(A), isKea ? Set.of(A) : Set.of(), Set.of())).isTrue();
+      var unused = router.plan.removeMissing(device -> true);
+    }
+    return router.routes().size();
+  }
+
+  @Test
+  void removeLimit_appliesToTheFallbackAnswerThatFirstOmitsAPrefix() {
+    assertThat(routesAfterFallback(100, 90, 80, 70)).as("releases").isEqualTo(70);
+    assertThat(routesAfterFallback(100, 70, 70)).as("Kea has lost leases").isEqualTo(100);
+    assertThat(routesAfterFallback(70, 70)).as("Kea has never had them").isEqualTo(100);
   }
 
   @Test

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
@@ -42,6 +43,12 @@ public final class FakeKernelRoutes implements KernelRoutes {
 
   final List<RouteMonitor.Listener> listeners = new ArrayList<>();
 
+  /**
+   * Returns the error for a next hop that the kernel does not accept; empty if it does. As in
+   * Linux, this check precedes the search for a duplicate, and a removal has none.
+   */
+  Function<Route, String> nextHopError = route -> "";
+
   Runnable duringRead = () -> {};
   Runnable duringChange = () -> {};
   int readCount;
@@ -63,6 +70,21 @@ public final class FakeKernelRoutes implements KernelRoutes {
   /** Removes all routes, as a reboot does. */
   void clear() {
     List.copyOf(routes.keySet()).forEach(this::delete);
+  }
+
+  /** Removes the routes of an interface, as the kernel does when it goes down. */
+  void clear(String device) {
+    Map.copyOf(routes)
+        .forEach(
+            (key, route) -> {
+              if (route.route().device().equals(device)) {
+                delete(key);
+              }
+            });
+  }
+
+  List<Route> all() {
+    return routes.values().stream().map(KernelRoute::route).toList();
   }
 
   List<String> routesOf(int protocol) {
@@ -106,6 +128,8 @@ public final class FakeKernelRoutes implements KernelRoutes {
           refusals.add(new Refusal(change.kind(), prefix, errorsByPrefix.get(prefix)));
         } else if (change.kind() == RouteChange.Kind.REMOVE) {
           delete(key);
+        } else if (!nextHopError.apply(change.route()).isEmpty()) {
+          refusals.add(new Refusal(change.kind(), prefix, nextHopError.apply(change.route())));
         } else if (change.kind() == RouteChange.Kind.ADD && routes.containsKey(key)) {
           refusals.add(new Refusal(change.kind(), prefix, "File exists"));
         } else {

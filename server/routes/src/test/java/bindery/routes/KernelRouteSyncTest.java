@@ -300,6 +300,45 @@ final class KernelRouteSyncTest {
     assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).containsExactly(ONE);
   }
 
+  private void refuseCheck() throws IOException {
+    installOne();
+    kernel.nextHopError = route -> route.device().equals("eth1") ? "No route to host" : "";
+    schedule.onInterfaceChange("eth1", true);
+    syncAfter(1);
+    assertThat(plan.stats().failing()).isEqualTo(1);
+  }
+
+  @Test
+  void check_refused_leavesNoRouteWhenTheLeaseEnds() throws IOException {
+    refuseCheck();
+    plan.remove(route(ONE).prefix());
+    syncAfter(1);
+
+    assertThat(kernel.all()).isEmpty();
+  }
+
+  @Test
+  void check_refused_doesNotDelayAMove() throws IOException {
+    refuseCheck();
+    plan.put(route(MOVED), 7_200);
+    syncAfter(1);
+
+    assertThat(kernel.all()).containsExactly(route(MOVED));
+  }
+
+  @Test
+  void route_thatAListingSkipsAndTheKernelRefuses_isRemovedWhenTheLeaseEnds() throws IOException {
+    installOne();
+    kernel.skipped.add(route(ONE).prefix());
+    kernel.nextHopError = route -> "No route to host";
+    syncAfter(3_600);
+    assertThat(plan.stats().routes()).isZero();
+    plan.remove(route(ONE).prefix());
+    syncAfter(1);
+
+    assertThat(kernel.all()).isEmpty();
+  }
+
   private void refuseReplacement() throws IOException {
     plan.put(route(ONE), 7_200);
     kernelSync.sync();

@@ -21,12 +21,21 @@ final class RoutePipelineFixture {
   }
 
   RoutePipelineFixture(int routesMax, boolean routesAddresses, HostInterface... devices) {
+    this(routesMax, routesAddresses, 1_000, devices);
+  }
+
+  RoutePipelineFixture(
+      int routesMax, boolean routesAddresses, int removeLimitPermille, HostInterface... devices) {
     host = RouteSamples.host(devices);
     RouteCalculator calculator =
         new RouteCalculator(RouteSamples.RULES, Optional.empty(), OptionalLong.empty(), () -> host);
     plan =
         new RoutePlan(
-            FakeKernelRoutes.PROTOCOL, routesMax, 1_000, calculator::isInManagedTable, () -> now);
+            FakeKernelRoutes.PROTOCOL,
+            routesMax,
+            removeLimitPermille,
+            calculator::isInManagedTable,
+            () -> now);
     table = new DelegationTable(plan, calculator, List.of(), routesAddresses, () -> now);
   }
 

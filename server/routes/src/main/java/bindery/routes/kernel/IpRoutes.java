@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -29,8 +30,11 @@ public final class IpRoutes implements KernelRoutes {
   private static final int CHUNK = 1_024;
   private static final Logger LOG = LoggerFactory.getLogger(IpRoutes.class);
   private static final String LIST_ALL = "-N -j -6 route show table all";
-  // the error for removing an absent route
-  private static final String NO_SUCH_ROUTE = "No such process";
+  // The errors for removing an absent route: the table lacks it, the table has never had a route,
+  // or
+  // the route expired during the removal.
+  private static final Set<String> NO_SUCH_ROUTE =
+      Set.of("No such process", "FIB table does not exist.", "No such file or directory");
   private static final String FORBIDDEN = "Operation not permitted";
 
   private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
@@ -117,7 +121,7 @@ public final class IpRoutes implements KernelRoutes {
             (line, reason) -> {
               if (line <= submitted.size()
                   && !(kinds.get(line - 1) == RouteChange.Kind.REMOVE
-                      && reason.equals(NO_SUCH_ROUTE))) {
+                      && NO_SUCH_ROUTE.contains(reason))) {
                 refusals.add(new Refusal(kinds.get(line - 1), submitted.get(line - 1), reason));
               }
             });

@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the input and output formats of iproute2 6.1, with shell scripts in place of {@code ip}.
@@ -147,14 +149,18 @@ final class IpRoutesTest {
     assertThat(refusals.get(0).reason()).isEqualTo("File exists");
   }
 
-  @Test
-  void change_removingAbsentRoute_isNotRefused() throws IOException {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "RTNETLINK answers: No such process",
+        "RTNETLINK answers: No such file or directory",
+        "Error: FIB table does not exist."
+      })
+  void change_removingAbsentRoute_isNotRefused(String error) throws IOException {
     RoutePlan plan = plan();
     plan.recordOwnRoute(new KernelRoute(route(ONE), 154, RouteChange.METRIC, 0));
     IpRoutes ip =
-        shell(
-            "cat >/dev/null; printf 'RTNETLINK answers: No such process\\nCommand failed -:1\\n'"
-                + " >&2; exit 1");
+        shell("cat >/dev/null; printf '" + error + "\\nCommand failed -:1\\n' >&2; exit 1");
 
     assertThat(ip.change(plan::takeChanges)).isEmpty();
     assertThat(plan.changeCount()).isEqualTo(1);
