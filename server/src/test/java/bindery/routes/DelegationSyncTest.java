@@ -198,6 +198,18 @@ final class DelegationSyncTest {
 
         await().untilAsserted(() -> assertThat(calls).anyMatch(isLive("3fff:7::/56")));
         assertThat(calls).noneMatch(isLive("3fff:0:0:100::/56"));
+
+        // A layer 2 access node sends no link-address, so only a bulk query shows the link.
+        long answers = fullAnswerCount();
+        String unspecified = "00".repeat(16);
+        String relayForward = "0c00" + unspecified + "fe80" + "00".repeat(13) + "01";
+        store.feed(
+            exchange(4, "v8")
+                .setRelayed(true)
+                .setRelayData(QueryStoreFixture.hex(unspecified + relayForward))
+                .addLeases(delegated("3fff:8::/56", 60, 120)));
+        await().until(() -> fullAnswerCount() > answers);
+        assertThat(calls).anyMatch(isLive("3fff:8::/56"));
       }
     }
   }

@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * is independent of this host's interfaces, so routes can be recomputed when those change.
  *
  * @param hops the relays, the one nearest to the server first; empty without readable relay data
- * @param addresses the client's leased addresses, the one that expires last first; only kept if
- *     there are no hops
+ * @param addresses the client's leased addresses, the one that expires last first; only kept if no
+ *     hop has a link-address
  * @param lastExchange the second of the client's last exchange, on the caller's clock
  */
 record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastExchange) {
@@ -60,7 +60,16 @@ record ClientLocation(List<Hop> hops, List<LeasedAddress> addresses, long lastEx
   static ClientLocation of(ClientData data, List<Duid> relayIds, long now) {
     List<Hop> hops = data.relayData().map(relay -> hops(relay, relayIds)).orElse(List.of());
     return new ClientLocation(
-        hops, hops.isEmpty() ? addresses(data, now) : List.of(), now - data.cltAge());
+        hops, hasLinkAddress(hops) ? List.of() : addresses(data, now), now - data.cltAge());
+  }
+
+  private static boolean hasLinkAddress(List<Hop> hops) {
+    return !hops.isEmpty() && !RelayData.nearest(hops, Hop::link).link().isUnspecified();
+  }
+
+  /** Returns whether there are relays, but none names the link, as with a layer 2 access node. */
+  boolean lacksLinkAddress() {
+    return !hops.isEmpty() && !hasLinkAddress(hops);
   }
 
   private static List<LeasedAddress> addresses(ClientData data, long now) {

@@ -62,6 +62,7 @@ final class DelegationSync implements AutoCloseable {
   private long retryNanos;
   private long nextRoundNanos;
   private long nextPollNanos;
+  private long nextPlacementNanos;
 
   DelegationSync(
       RouteOptions options,
@@ -81,6 +82,7 @@ final class DelegationSync implements AutoCloseable {
     retryNanos = resyncNanos;
     nextRoundNanos = resyncNanos;
     nextPollNanos = resyncNanos;
+    nextPlacementNanos = resyncNanos;
   }
 
   /** Runs until it is closed. */
@@ -154,6 +156,9 @@ final class DelegationSync implements AutoCloseable {
     // The shared subscription may have assigned the prefix to another subject than the server does.
     subjects.makeDue(
         subscriptions.isShared() && !inconsistent.isEmpty() ? subjects.known() : inconsistent);
+    if (now - nextPlacementNanos >= 0 && filter.takeUnplacedChange()) {
+      subjects.makeDue(subjects.known());
+    }
     if (canSubscribe) {
       subjects.makeDue(subscriptions.startable());
     }
@@ -170,6 +175,9 @@ final class DelegationSync implements AutoCloseable {
     long intervalNanos = options.pollInterval().toNanos();
     if (queried.containsAll(unsubscribed)) {
       nextPollNanos = now + Math.max(intervalNanos - (now - startNanos), pause);
+    }
+    if (queried.containsAll(subjects.known())) { // Placing changes must cost no more than polling.
+      nextPlacementNanos = now + Math.max(intervalNanos, pause);
     }
     if (failures > 0) {
       nextRoundNanos =

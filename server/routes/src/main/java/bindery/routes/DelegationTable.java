@@ -23,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,7 +298,13 @@ final class DelegationTable {
       Ipv6Prefix prefix = lease.key().prefix();
       Claim known = claims.get(prefix);
       boolean isLive = lease.validLifetime() > 0;
-      boolean isRelayed = data.relayData().isPresent();
+      boolean lacksLink = subject.isEmpty() && ScopeFilter.lacksLinkAddress(data);
+      if (lacksLink && isLive && known != null && known.holder() == holder(data)) {
+        renewWithoutLink(known, data, lease);
+        isRelevant = true;
+        continue;
+      }
+      boolean isRelayed = data.relayData().isPresent() && !lacksLink;
       QuerySubject owner = subject.orElse(null);
       if (owner == null
           && known != null
@@ -319,6 +326,20 @@ final class DelegationTable {
       }
     }
     return isRelevant;
+  }
+
+  // The client stays on its links, unless its line has changed. Then a bulk answer must decide.
+  private void renewWithoutLink(Claim known, ClientData data, LeaseOption lease) {
+    if (!ClientLocation.of(data, relayIds, seconds.getAsInt()).hasSamePath(known.location())) {
+      inconsistent.add(known.subject());
+    } else {
+      apply(
+          known.subject(),
+          data,
+          lease,
+          /* isFromFallback= */ false,
+          claim -> claim.subject().equals(known.subject()));
+    }
   }
 
   private void recordChange(
@@ -453,10 +474,23 @@ final class DelegationTable {
     uncertainPorts.remove(prefix);
   }
 
+  private RouteCalculator.Result compute(Ipv6Prefix prefix, Claim latest, int now) {
+    List<Ipv6Address> links = latest.location().lacksLinkAddress() ? linksOf(latest) : List.of();
+    return calculator.compute(prefix, latest.expiry(), latest.location(), links, now);
+  }
+
+  // Several ports can belong to one link of the server, and each of their answers has the client.
+  private static List<Ipv6Address> linksOf(Claim latest) {
+    return Stream.iterate(latest, Objects::nonNull, Claim::earlier)
+        .filter(claim -> claim.subject().isLink() && claim.holder() == latest.holder())
+        .filter(claim -> claim.location().hasSamePath(latest.location()))
+        .map(claim -> claim.subject().link())
+        .toList();
+  }
+
   private void updatePlan(Ipv6Prefix prefix, Claim claim) {
     int now = seconds.getAsInt();
-    RouteCalculator.Result result =
-        calculator.compute(prefix, claim.expiry(), claim.location(), now);
+    RouteCalculator.Result result = compute(prefix, claim, now);
     if (claim.isAddress() && !calculator.needsHostRoute(prefix.address(), result)) {
       clearStatus(prefix);
       plan.remove(prefix);
@@ -549,8 +583,7 @@ final class DelegationTable {
   }
 
   private Optional<NextHop> reportedNextHop(Ipv6Prefix prefix, Claim claim) {
-    RouteCalculator.Result result =
-        calculator.compute(prefix, claim.expiry(), claim.location(), seconds.getAsInt());
+    RouteCalculator.Result result = compute(prefix, claim, seconds.getAsInt());
     if (result instanceof RouteCalculator.Undecided undecided) {
       InterfaceChooser.Unverified evidence = undecided.evidence();
       HostInterface port = Objects.requireNonNullElse(evidence.linkPort(), evidence.numbered());

@@ -36,6 +36,9 @@ import org.jspecify.annotations.Nullable;
  * 10, and in row 7 if the link-address does not single out the same port, the result is {@link
  * Unverified}.
  *
+ * <p>In row 3, a layer 2 access node (RFC 6221) may send no link-address. "On link" are then the
+ * ports on the network of a leased address, or of the links whose answers contain the client.
+ *
  * <p>A PPP session is not chosen for a lease that belongs to another session. A fixed session name
  * identifies its subscriber, whatever the peer-address is.
  */
@@ -120,6 +123,36 @@ final class InterfaceChooser {
 
   private None fromOtherRelay(String interfaces) {
     return new None("another relay serves it, and " + interfaces + " on the link of " + hop.link());
+  }
+
+  /** Applies row 3 to relay data without any link-address. */
+  Choice chooseWithoutLinkAddress(List<Ipv6Address> leased, List<Ipv6Address> queriedLinks) {
+    List<HostInterface> ports = portsOn(leased);
+    ports = ports.size() == 1 ? ports : portsOn(queriedLinks);
+    if (ports.size() != 1) {
+      return new None(
+          "the relay data has no link-address, and "
+              + (ports.isEmpty()
+                  ? "no interface of this host is on the client's link"
+                  : ports.size() + " ports are on the client's link"));
+    }
+    // A relay program on this host may omit the link-address too, and name an unnumbered port.
+    String name = ports.get(0).name();
+    return otherInterface(ports.get(0))
+        .<Choice>map(
+            other ->
+                new None(
+                    "the relay data has no link-address, and shows interface %s, but the client's link is on %s"
+                        .formatted(other.name(), name)))
+        .orElse(new Chosen(name));
+  }
+
+  private List<HostInterface> portsOn(List<Ipv6Address> addresses) {
+    return addresses.stream()
+        .flatMap(address -> host.portsOnNetwork(address).stream())
+        .filter(port -> port.kind() == HostInterface.Kind.PORT)
+        .distinct()
+        .toList();
   }
 
   /** Applies rows 3 to 11, given the second of the client's last exchange. */

@@ -290,7 +290,7 @@ final class RelaySubscriptions implements AutoCloseable {
             if (subject.isPresent()) {
               receiver.onChange(subject.get(), data);
             } else {
-              receiver.onSharedChange(filter.subjectOf(data), data);
+              receiver.onSharedChange(filter.subjectOfChange(data), data);
             }
           });
     }

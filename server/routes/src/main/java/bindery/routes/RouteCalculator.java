@@ -137,7 +137,7 @@ public final class RouteCalculator {
       if (lease.key().kind() == LeaseKey.Kind.PREFIX && lease.validLifetime() > 0) {
         Result result =
             calculator.compute(
-                lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, 0);
+                lease.key().prefix(), Expiry.of(lease.validLifetime(), 0), location, List.of(), 0);
         if (result instanceof Routed routed) {
           receiver.route(routed.route(), Expiry.lifetime(routed.expiry(), 0));
           if (routed.isUncertain()) {
@@ -150,14 +150,20 @@ public final class RouteCalculator {
     }
   }
 
-  /** Computes the route of one prefix whose lease ends at {@code expiry}. */
-  Result compute(Ipv6Prefix prefix, long expiry, ClientLocation location, long now) {
+  /**
+   * Computes the route of one prefix whose lease ends at {@code expiry}.
+   *
+   * @param links the links whose answers contain the lease; only used if the location {@link
+   *     ClientLocation#lacksLinkAddress}
+   */
+  Result compute(
+      Ipv6Prefix prefix, long expiry, ClientLocation location, List<Ipv6Address> links, long now) {
     Optional<String> rejection = rules.rejectionReason(prefix);
     if (rejection.isPresent()) {
       return new Skipped(rejection.get());
     }
     Computation attempt = new Computation(interfaces.get(), prefix, expiry, location);
-    return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay();
+    return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay(links, now);
   }
 
   /** Turns the choice of an interface into a route, or into the reason why there is none. */
@@ -247,7 +253,7 @@ public final class RouteCalculator {
           : names.stream().findFirst().filter(name -> names.size() == 1);
     }
 
-    Result byRelay() {
+    Result byRelay(List<Ipv6Address> links, long now) {
       NamedLinks named = queriedLinks == null ? new NamedLinks(List.of()) : queriedLinks;
       Optional<Hop> own = new HopChooser(host, device, named).findOwn(location);
       // Otherwise another relay on the same link forwarded the message.
@@ -257,10 +263,17 @@ public final class RouteCalculator {
       }
 
       InterfaceChooser chooser = new InterfaceChooser(host, hop, own.isPresent());
-      InterfaceChooser.Choice choice =
-          device.isPresent()
-              ? chooser.confirm(device.get(), queriedLinks)
-              : chooser.choose(location.lastExchange());
+      InterfaceChooser.Choice choice;
+      if (device.isPresent()) {
+        choice = chooser.confirm(device.get(), queriedLinks);
+      } else if (own.isEmpty() && location.lacksLinkAddress()) {
+        List<LeasedAddress> leased = NextHopRule.usable(location.addresses(), now);
+        choice =
+            chooser.chooseWithoutLinkAddress(
+                leased.stream().map(LeasedAddress::address).toList(), links);
+      } else {
+        choice = chooser.choose(location.lastExchange());
+      }
       return decide(prefix, expiry, hop.peer(), choice);
     }
   }

@@ -29,7 +29,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A message does not name its link. So this uses what the server uses: the innermost
  * link-address, else a leased address. A link consists of the connected network around its address
- * (else its /64), and of every link-address that a bulk answer for the link contained.
+ * (else its /64), and of every link-address that a bulk answer for the link contained. Only a bulk
+ * query can place a client that has neither, such as one behind a layer 2 access node.
  */
 final class ScopeFilter {
   static final int LEARNED_MAX = 65_536;
@@ -47,6 +48,8 @@ final class ScopeFilter {
   @GuardedBy("this") private PrefixTable<QuerySubject> links = new PrefixTable<>();
 
   @GuardedBy("this") private Optional<QuerySubject> anyLink = Optional.empty();
+
+  @GuardedBy("this") private boolean hasUnplacedChange;
 
   ScopeFilter(Supplier<InterfaceSnapshot> interfaces) {
     this.interfaces = interfaces;
@@ -85,6 +88,33 @@ final class ScopeFilter {
           LEARNED_MAX,
           address);
     }
+  }
+
+  /** Returns whether a binding has relay data in which no relay names the link. */
+  static boolean lacksLinkAddress(ClientData data) {
+    return data.relayData()
+        .flatMap(RelayData::nearest)
+        .filter(hop -> hop.linkAddress().isUnspecified())
+        .isPresent();
+  }
+
+  /** Returns the {@link #subjectOf subject} of a change, and notes it if it cannot be placed. */
+  synchronized Optional<QuerySubject> subjectOfChange(ClientData data) {
+    Optional<QuerySubject> subject = subjectOf(data);
+    // A relay whose clients all have a link-address need not query for other routers' clients.
+    hasUnplacedChange |=
+        subject.isEmpty()
+            && anyLink.isPresent()
+            && (learned.isEmpty() || learned.containsKey(Ipv6Address.UNSPECIFIED))
+            && lacksLinkAddress(data);
+    return subject;
+  }
+
+  /** Returns whether a change since the last call needs a bulk query to find its link. */
+  synchronized boolean takeUnplacedChange() {
+    boolean had = hasUnplacedChange;
+    hasUnplacedChange = false;
+    return had;
   }
 
   /** Returns the subject that a binding belongs to; empty if its data shows none. */

@@ -46,7 +46,11 @@ final class RouteCalculatorTest {
     RouteCalculator.Result result =
         (links.isEmpty() ? calculator : calculator.forLinks(links))
             .compute(
-                Ipv6Prefix.parse(P), 9_000, ClientLocation.of(data, List.of(RELAY_ID), now), now);
+                Ipv6Prefix.parse(P),
+                9_000,
+                ClientLocation.of(data, List.of(RELAY_ID), now),
+                List.of(),
+                now);
     if (result instanceof RouteCalculator.Undecided undecided) {
       result =
           calculator.decide(

@@ -115,6 +115,11 @@ public final class InterfaceSnapshot {
         .filter(port -> found.stream().allMatch(device -> portOf(device).index() == port.index()));
   }
 
+  /** Returns the ports on the smallest network with this address, whichever has the address. */
+  public List<HostInterface> portsOnNetwork(Ipv6Address address) {
+    return networks.longestMatch(address).values().stream().map(this::portOf).distinct().toList();
+  }
+
   /** Returns a PPP session whose other end has this link-local address. */
   public Optional<HostInterface> findByPeer(Ipv6Address address) {
     return Optional.ofNullable(byPeer.get(address));
