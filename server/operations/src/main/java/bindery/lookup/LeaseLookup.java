@@ -232,7 +232,8 @@ public final class LeaseLookup implements AutoCloseable {
           CensusCache.Count count =
               request.getAllowCached() ? counter.cached(pacer) : counter.fresh(pacer, reserve);
           reserve.accept(count);
-          ListRelaysResponse response = RelayReport.build(count, context.lastQueries().get());
+          ListRelaysResponse response =
+              RelayReport.build(count, context.lastQueries().get(), context.views());
           expectedRequestors = response.getLastQueriesCount();
           results.set(response.getRelaysCount());
           out.accept(response);

@@ -1,6 +1,9 @@
 package bindery.lookup;
 
 import bindery.model.FutureFailure;
+import bindery.model.Ipv6Address;
+import bindery.query.LastQueryRule;
+import bindery.store.StoreView;
 import bindery.store.scan.BindingCensus;
 import bindery.v1.ListRelaysResponse;
 import bindery.v1.RelaySummary;
@@ -8,13 +11,14 @@ import bindery.v1.RequestorQuery;
 import bindery.v1.UnreachableNode;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Builds the result of ListRelays from a census and the nodes' last queries. */
 final class RelayReport {
@@ -32,7 +36,9 @@ final class RelayReport {
 
   /** Builds the last response. Blocks until every node has replied or failed. */
   static ListRelaysResponse build(
-      CensusCache.Count count, Map<String, CompletableFuture<List<RequestorQuery>>> replies) {
+      CensusCache.Count count,
+      Map<String, CompletableFuture<List<RequestorQuery>>> replies,
+      Supplier<StoreView> views) {
     List<RelaySummary> relays = relays(count.census());
     ListRelaysResponse.Builder response =
         ListRelaysResponse.newBuilder()
@@ -57,14 +63,29 @@ final class RelayReport {
                 throw LookupException.interrupted();
               }
             });
-    queries.sort(Comparator.comparingLong(RequestorQuery::getEndMillis).reversed());
-    Set<String> requestors = new HashSet<>();
-    for (RequestorQuery query : queries) {
-      if (requestors.add(query.getRequestor())) {
-        response.addLastQueries(query);
-      }
+    try (StoreView view = views.get()) {
+      queries.stream()
+          .collect(
+              Collectors.groupingBy(
+                  RequestorQuery::getRequestor, LinkedHashMap::new, Collectors.toList()))
+          .values()
+          .stream()
+          .map(rows -> withoutConfiguredLinks(LastQueryRule.merge(rows), view))
+          .sorted(Comparator.comparingLong(RequestorQuery::getEndMillis).reversed())
+          .forEach(response::addLastQueries);
     }
     return response.build();
+  }
+
+  // A node does not learn that another node has answered a link since an operator added it.
+  private static RequestorQuery withoutConfiguredLinks(RequestorQuery row, StoreView view) {
+    return row.toBuilder()
+        .clearRefusedLinks()
+        .addAllRefusedLinks(
+            row.getRefusedLinksList().stream()
+                .filter(link -> view.linksOf(Ipv6Address.parse(link)).isEmpty())
+                .toList())
+        .build();
   }
 
   private static List<RelaySummary> relays(BindingCensus census) {

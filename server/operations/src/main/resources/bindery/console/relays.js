@@ -26,6 +26,7 @@ const QUERY_COLUMNS = [
     cell: (query) => [
       badge(COMPLETE_OUTCOMES.includes(query.outcome) ? "good" : "bad", query.outcome.replace("_", " ")),
       query.status ? detail(query.status) : "",
+      query.refused_links.length > 0 ? detail(`Refused links (NotConfigured): ${query.refused_links.join(", ")}`) : "",
     ],
   },
   { title: "Ended (UTC)", cell: (query) => element("time", "", dateTime(query.end_millis / 1000)) },

@@ -261,6 +261,37 @@ final class LeaseLookupTest {
     }
   }
 
+  @Test
+  void listRelays_notConfiguredAtOneNode_doesNotHideARecentAnswerOfAnother() {
+    long hour = 3_600_000;
+    RequestorQuery.Builder refusal =
+        query("::1", hour).toBuilder()
+            .setStatus("NotConfigured(9): no configured link contains 2001:db8:ff::7")
+            .addAllRefusedLinks(List.of("2001:db8:ff::7", "2001:db8:a::1"));
+    try (LookupFixture fixture = LookupFixture.open(directory)) {
+      fixture.lastQueries.put(
+          "n1",
+          CompletableFuture.completedFuture(
+              List.of(
+                  query("::1", 10).toBuilder().setAnsweredMillis(hour - 60_000).build(),
+                  query("::2", 10).toBuilder().setAnsweredMillis(10).build())));
+      fixture.lastQueries.put(
+          "n2",
+          CompletableFuture.completedFuture(
+              List.of(refusal.build(), refusal.setRequestor("::2").build())));
+
+      // The link of 2001:db8:a::1 has been added since.
+      assertThat(fixture.listRelays(false).getLastQueriesList())
+          .extracting(
+              RequestorQuery::getRequestor,
+              RequestorQuery::getNode,
+              RequestorQuery::getRefusedLinksList)
+          .containsExactly(
+              tuple("::2", "n2", List.of("2001:db8:ff::7")),
+              tuple("::1", "n1", List.of("2001:db8:ff::7")));
+    }
+  }
+
   private static RequestorQuery query(String requestor, long endMillis) {
     return RequestorQuery.newBuilder().setRequestor(requestor).setEndMillis(endMillis).build();
   }

@@ -105,6 +105,12 @@ final class RelayListCommand extends LookupCommand {
         if (!query.getStatus().isEmpty()) {
           table.detail(List.of(query.getStatus()));
         }
+        if (query.getRefusedLinksCount() > 0) {
+          table.detail(
+              List.of(
+                  "refused links (NotConfigured): "
+                      + String.join(", ", query.getRefusedLinksList())));
+        }
       }
     }
   }
@@ -123,18 +129,19 @@ final class RelayListCommand extends LookupCommand {
                   .put("bindings", relay.getBindings()));
     }
     for (RequestorQuery query : response.getLastQueriesList()) {
-      out()
-          .println(
-              object("last_query")
-                  .put("requestor", query.getRequestor())
-                  .put("time", endTime(query))
-                  .put("node", query.getNode())
-                  .put("transport", query.getTransport())
-                  .put("query", query.getQuery())
-                  .put("bindings", query.getBindings())
-                  .put("duration_millis", query.getDurationMillis())
-                  .put("outcome", query.getOutcome())
-                  .put("status", query.getStatus()));
+      ObjectNode row =
+          object("last_query")
+              .put("requestor", query.getRequestor())
+              .put("time", endTime(query))
+              .put("node", query.getNode())
+              .put("transport", query.getTransport())
+              .put("query", query.getQuery())
+              .put("bindings", query.getBindings())
+              .put("duration_millis", query.getDurationMillis())
+              .put("outcome", query.getOutcome())
+              .put("status", query.getStatus());
+      query.getRefusedLinksList().forEach(row.putArray("refused_links")::add);
+      out().println(row);
     }
     for (UnreachableNode node : response.getUnreachableNodesList()) {
       out()

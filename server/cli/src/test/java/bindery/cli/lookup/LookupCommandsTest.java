@@ -18,6 +18,7 @@ import bindery.v1.ListRelaysRequest;
 import bindery.v1.ListRelaysResponse;
 import bindery.v1.LookupGrpc;
 import bindery.v1.LookupSummary;
+import bindery.v1.RequestorQuery;
 import bindery.v1.UnknownInterval;
 import bindery.v1.VacantInterval;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -148,6 +149,25 @@ final class LookupCommandsTest {
     assertThat(run.err())
         .contains("relay data is stored for 0 of 60 bindings")
         .doesNotContain("came through a relay");
+  }
+
+  @Test
+  void relayList_showsTheRefusedLinks() {
+    relays =
+        ListRelaysResponse.newBuilder()
+            .addLastQueries(
+                RequestorQuery.newBuilder()
+                    .setOutcome("answered")
+                    .addRefusedLinks("2001:db8:ff::7"))
+            .setSummary(LookupSummary.getDefaultInstance())
+            .build();
+
+    assertThat(run("relay", "list").lines())
+        .anyMatch(line -> line.endsWith("refused links (NotConfigured): 2001:db8:ff::7"));
+    assertThat(run("relay", "list", "-o", "json").lines())
+        .singleElement()
+        .asString()
+        .contains("\"refused_links\":[\"2001:db8:ff::7\"]");
   }
 
   @Test

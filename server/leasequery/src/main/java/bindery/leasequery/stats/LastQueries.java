@@ -1,5 +1,7 @@
 package bindery.leasequery.stats;
 
+import bindery.model.Ipv6Address;
+import bindery.query.LastQueryRule;
 import bindery.v1.RequestorQuery;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.netty.util.NetUtil;
@@ -7,21 +9,48 @@ import java.net.InetAddress;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Remembers the last query of each requestor address, for {@code bindery relay list} and the health
  * checks, and the last addresses that were refused. When it is full, it forgets the requestor that
- * has been idle longest. Thread-safe.
+ * has been idle longest. It keeps NotConfigured apart from the other results, for the {@link
+ * LastQueryRule}. Thread-safe.
  */
 public final class LastQueries {
   static final int REQUESTORS_MAX = 10_000;
 
   private static final int UNLISTED_MAX = 16;
 
-  private record Entry(Supplier<RequestorQuery> query, long answeredMillis) {
+  /**
+   * One requestor's queries. A stored entry has at least one of the two.
+   *
+   * @param query the last one that did not get NotConfigured
+   * @param refusal a later one that did
+   * @param refusedLinks newest first
+   */
+  private record Entry(
+      @Nullable Supplier<RequestorQuery> query,
+      @Nullable Supplier<RequestorQuery> refusal,
+      List<Ipv6Address> refusedLinks,
+      long answeredMillis) {
+    static final Entry NONE = new Entry(null, null, List.of(), 0);
+
     RequestorQuery format() {
-      return query.get().toBuilder().setAnsweredMillis(answeredMillis).build();
+      List<String> links = refusedLinks.stream().map(Ipv6Address::toString).toList();
+      return LastQueryRule.merge(
+          Stream.of(refusal, query)
+              .filter(Objects::nonNull)
+              .map(
+                  row ->
+                      row.get().toBuilder()
+                          .setAnsweredMillis(answeredMillis)
+                          .addAllRefusedLinks(links)
+                          .build())
+              .toList());
     }
   }
 
@@ -37,20 +66,56 @@ public final class LastQueries {
    */
   synchronized void record(
       InetAddress requestor, Supplier<RequestorQuery> query, long answeredMillis) {
-    Entry previous = oldestFirst.remove(requestor);
-    oldestFirst.put(
+    Entry previous = remove(requestor);
+    put(
         requestor,
         new Entry(
             query,
-            answeredMillis == 0 && previous != null ? previous.answeredMillis : answeredMillis));
-    trim(oldestFirst, REQUESTORS_MAX);
+            null,
+            previous.refusedLinks,
+            answeredMillis == 0 ? previous.answeredMillis : answeredMillis));
   }
 
-  /** Records a message of a running query, which is listed only if the requestor has no other. */
+  /**
+   * Records a query that got NotConfigured.
+   *
+   * @param link its link-address; {@code ::} if it has none
+   */
+  synchronized void recordNotConfigured(
+      InetAddress requestor, Supplier<RequestorQuery> query, Ipv6Address link) {
+    Entry previous = remove(requestor);
+    List<Ipv6Address> links =
+        link.isUnspecified()
+            ? previous.refusedLinks
+            : Stream.concat(Stream.of(link), previous.refusedLinks.stream())
+                .distinct()
+                .limit(LastQueryRule.REFUSED_LINKS_MAX)
+                .toList();
+    put(requestor, new Entry(previous.query, query, links, previous.answeredMillis));
+  }
+
+  /**
+   * Records a message of a running query, which is listed only if the requestor has no other,
+   * except those that got NotConfigured.
+   */
   synchronized void recordProgress(
       InetAddress requestor, Supplier<RequestorQuery> query, long millis) {
-    Entry previous = oldestFirst.get(requestor);
-    oldestFirst.put(requestor, new Entry(previous == null ? query : previous.query, millis));
+    Entry previous = oldestFirst.getOrDefault(requestor, Entry.NONE);
+    put(
+        requestor,
+        new Entry(
+            Objects.requireNonNullElse(previous.query, query),
+            previous.refusal,
+            previous.refusedLinks,
+            millis));
+  }
+
+  @GuardedBy("this") private Entry remove(InetAddress requestor) {
+    return Objects.requireNonNullElse(oldestFirst.remove(requestor), Entry.NONE);
+  }
+
+  @GuardedBy("this") private void put(InetAddress requestor, Entry entry) {
+    oldestFirst.put(requestor, entry);
     trim(oldestFirst, REQUESTORS_MAX);
   }
 

@@ -8,6 +8,7 @@ import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import bindery.wire.Status;
+import bindery.wire.StatusCode;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,9 +41,10 @@ public final class QueryAudit {
   private final int transactionId;
   private final Supplier<String> description;
   private final Supplier<String> summary;
-  // These two are set before the record is shared.
+  // These three are set before the record is shared.
   private @Nullable InetSocketAddress proxy;
   private Set<Integer> options = Set.of();
+  private Ipv6Address link = Ipv6Address.UNSPECIFIED;
 
   private QueryAudit(
       Transport transport,
@@ -103,7 +105,7 @@ public final class QueryAudit {
             query.transactionId(),
             () -> describe(query),
             () -> summarize(key, link))
-        .requesting(query.requestedOptions());
+        .requesting(query.requestedOptions(), link);
   }
 
   private static QueryAudit of(Transport transport, InetSocketAddress from, ActiveQuery query) {
@@ -119,11 +121,14 @@ public final class QueryAudit {
             query.transactionId(),
             () -> "active=true " + query.filter().map(QueryAudit::describe).orElse("type=0"),
             () -> summary)
-        .requesting(query.requestedOptions());
+        .requesting(
+            query.requestedOptions(),
+            query.filter().map(LeaseQuery::linkAddress).orElse(Ipv6Address.UNSPECIFIED));
   }
 
-  private QueryAudit requesting(Set<Integer> codes) {
+  private QueryAudit requesting(Set<Integer> codes, Ipv6Address linkAddress) {
     options = codes;
+    link = linkAddress;
     return this;
   }
 
@@ -204,11 +209,15 @@ public final class QueryAudit {
       Status status) {
     long millis = elapsedNanos / 1_000_000;
     long now = System.currentTimeMillis();
-    lastQueries.record(
-        from.getAddress(),
-        new EndedQuery(
-            from.getAddress(), now, transport, summary, bindings, millis, outcome, status),
-        outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY ? now : 0);
+    InetAddress address = from.getAddress();
+    EndedQuery ended =
+        new EndedQuery(address, now, transport, summary, bindings, millis, outcome, status);
+    if (status.code().equals(StatusCode.NOT_CONFIGURED)) {
+      lastQueries.recordNotConfigured(address, ended, link);
+    } else {
+      boolean isAnswered = outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY;
+      lastQueries.record(address, ended, isAnswered ? now : 0);
+    }
     if (QueryLog.isEnabled()) {
       // Concatenation needs less CPU time than a pattern with this many arguments.
       QueryLog.write(

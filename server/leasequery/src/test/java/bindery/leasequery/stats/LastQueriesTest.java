@@ -1,17 +1,21 @@
 package bindery.leasequery.stats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import bindery.model.Ipv6Address;
+import bindery.query.LastQueryRule;
 import bindery.query.QueryStoreFixture;
 import bindery.v1.RequestorQuery;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.Status;
+import bindery.wire.StatusCode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the table of each requestor's last query. */
@@ -67,6 +71,66 @@ final class LastQueriesTest {
                 .setDurationMillis(5)
                 .setOutcome("cut_off")
                 .build());
+  }
+
+  private static QueryAudit byLink(String link) {
+    return QueryAudit.of(
+        Transport.TCP,
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 4_000),
+        new Incoming.Query(
+            LeaseQuery.byLink(1, QueryStoreFixture.client(1), Ipv6Address.parse(link))));
+  }
+
+  private void refuse(String link, StatusCode code) {
+    byLink(link).log(table, 1, 0, 0, 0, QueryOutcome.REFUSED, new Status(code, "text"));
+  }
+
+  private void assertRow(String outcome, String query, String... refusedLinks) {
+    assertThat(table.list())
+        .extracting(
+            RequestorQuery::getOutcome,
+            RequestorQuery::getQuery,
+            RequestorQuery::getRefusedLinksList)
+        .containsExactly(tuple(outcome, query, List.of(refusedLinks)));
+  }
+
+  @Test
+  void notConfigured_doesNotHideARecentAnswer_butOtherRefusalsDo() {
+    byLink("2001:db8:a::1").log(table, 1, 5, 0, 0, QueryOutcome.ANSWERED, Status.SUCCESS);
+    refuse("2001:db8:ff::7", StatusCode.NOT_CONFIGURED);
+    assertRow("answered", "link 2001:db8:a::1", "2001:db8:ff::7");
+
+    refuse("2001:db8:b::1", StatusCode.NOT_ALLOWED);
+    assertRow("refused", "link 2001:db8:b::1", "2001:db8:ff::7");
+  }
+
+  @Test
+  void notConfigured_isShownUntilASubscriptionRuns() {
+    refuse("2001:db8:ff::7", StatusCode.NOT_CONFIGURED);
+    assertRow("refused", "link 2001:db8:ff::7", "2001:db8:ff::7");
+
+    byLink("2001:db8:a::1").recordProgress(table);
+    refuse("2001:db8:ff::7", StatusCode.NOT_CONFIGURED);
+    assertRow("answered", "link 2001:db8:a::1", "2001:db8:ff::7");
+  }
+
+  @Test
+  void notConfigured_longAfterTheLastAnswer_isShown() {
+    table.record(InetAddress.getLoopbackAddress(), () -> query(1), 100);
+    refuse("2001:db8:a::1", StatusCode.NOT_CONFIGURED);
+
+    assertRow("refused", "link 2001:db8:a::1", "2001:db8:a::1");
+  }
+
+  @Test
+  void refusedLinks_areTheNewest() {
+    for (int i = 1; i <= 20; i++) {
+      refuse("2001:db8::" + i, StatusCode.NOT_CONFIGURED);
+    }
+
+    assertThat(table.list().get(0).getRefusedLinksList())
+        .hasSize(LastQueryRule.REFUSED_LINKS_MAX)
+        .startsWith("2001:db8::20");
   }
 
   @Test
