@@ -87,6 +87,7 @@ final class TroubleshootRun {
     Router router = repairUnlistedRouter();
     repairFeeder(router);
 
+    Router.installSettings("BINDERY_QUERY_SERVER=" + ROUTER_ADDRESS + "\n");
     follow("route");
     assertThat(remainingSteps).as("blocks of the page that were not run").isEmpty();
   }

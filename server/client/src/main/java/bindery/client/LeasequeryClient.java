@@ -360,8 +360,13 @@ public final class LeasequeryClient implements Closeable {
         return Optional.of(otherProtocolMessage());
       }
       String within = ClientOptions.formatTimeout(options.dataTimeout());
+      // If the path drops large packets, even the first message of a large answer is lost.
+      String hint =
+          hasAnswered
+              ? ""
+              : " (check that this is the bulk leasequery port, and check the MTU of the path)";
       return Optional.of(
-          "timeout: no complete message from " + server + " within " + within + wrongPortHint());
+          "timeout: no complete message from " + server + " within " + within + hint);
     } catch (IOException e) {
       if (isClosed.get()) { // by another thread
         return Optional.of("this client closed the connection to " + server);

@@ -68,7 +68,8 @@ public final class RequestorDuid {
     return generate();
   }
 
-  private static Duid generate() {
+  /** Returns a new DUID, without storing it. */
+  public static Duid generate() {
     UUID uuid = UUID.randomUUID();
     ByteBuffer buffer =
         ByteBuffer.allocate(18)

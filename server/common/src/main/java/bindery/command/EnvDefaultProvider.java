@@ -108,7 +108,7 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
   }
 
   private void addNames(CommandLine command, Set<String> names) {
-    if (command.getDefaultValueProvider() == this) {
+    if (command.getDefaultValueProvider() instanceof EnvDefaultProvider) {
       command.getCommandSpec().options().stream()
           .filter(EnvDefaultProvider::hasVariable)
           .forEach(option -> names.add(variableName(command.getCommandSpec(), option)));

@@ -188,6 +188,13 @@ final class BulkQueryRounds implements AutoCloseable {
     holders.run(selector.requestor(), omitted, receiver);
   }
 
+  /** Sends one other query to the servers that the next round would use. */
+  void ask(LeaseQuery query, AnswerReceiver receiver) throws InterruptedException {
+    Requestor requestor = selector.requestor();
+    requestor.ask(List.of(query).iterator(), receiver);
+    requestor.hangUp();
+  }
+
   /** Makes the next round skip no server. */
   void useAllServers() {
     selector.useAllServers();

@@ -488,20 +488,34 @@ final class DelegationTable {
         .toList();
   }
 
-  private void updatePlan(Ipv6Prefix prefix, Claim claim) {
-    int now = seconds.getAsInt();
+  /** Returns the route of a claimed prefix, or why it has none; empty if it needs none. */
+  Optional<RouteCalculator.Result> resultOf(Ipv6Prefix prefix) {
+    Claim claim = Objects.requireNonNull(claims.get(prefix));
+    return Optional.ofNullable(resolve(prefix, claim, seconds.getAsInt()));
+  }
+
+  // Never returns an undecided result. Returns null for an address that needs no host route.
+  private RouteCalculator.@Nullable Result resolve(Ipv6Prefix prefix, Claim claim, int now) {
     RouteCalculator.Result result = compute(prefix, claim, now);
     if (claim.isAddress() && !calculator.needsHostRoute(prefix.address(), result)) {
-      clearStatus(prefix);
-      plan.remove(prefix);
-      return;
+      return null;
     }
     if (result instanceof RouteCalculator.Undecided undecided) {
       InterfaceChooser.Choice choice =
           checks.choose(prefix, undecided.evidence(), claim.location().lastExchange());
-      result = calculator.decide(prefix, claim.expiry(), undecided.evidence().nextHop(), choice);
-    } else {
-      checks.remove(prefix);
+      return calculator.decide(prefix, claim.expiry(), undecided.evidence().nextHop(), choice);
+    }
+    checks.remove(prefix);
+    return result;
+  }
+
+  private void updatePlan(Ipv6Prefix prefix, Claim claim) {
+    int now = seconds.getAsInt();
+    RouteCalculator.Result result = resolve(prefix, claim, now);
+    if (result == null) {
+      clearStatus(prefix);
+      plan.remove(prefix);
+      return;
     }
     checks
         .doubt(prefix)
@@ -519,7 +533,7 @@ final class DelegationTable {
         skipped.add(prefix, routeLimitReason());
       }
     } else if (result instanceof RouteCalculator.Skipped skippedResult) {
-      if (skippedResult.isUnlocated()
+      if (skippedResult.cause() == SkipCause.NO_NEXT_HOP
           && plan.keepAdopted(prefix, Expiry.lifetime(claim.expiry(), now))) {
         skipped.remove(prefix);
       } else {

@@ -60,7 +60,7 @@ final class InterfaceChooser {
 
   record Chosen(String name) implements Choice {}
 
-  record None(String reason) implements Choice {}
+  record None(SkipCause cause, String reason) implements Choice {}
 
   /**
    * A number that may not be an interface index. {@link PortCheck} decides by neighbor discovery.
@@ -96,7 +96,9 @@ final class InterfaceChooser {
     if (isOwnHop || hop.link().isUnspecified()) {
       Optional<HostInterface> other = port.flatMap(this::otherInterface);
       return other.isPresent()
-          ? new None("the relay data shows interface " + other.get().name() + ", not " + device)
+          ? new None(
+              SkipCause.OTHER_INTERFACE,
+              "the relay data shows interface " + other.get().name() + ", not " + device)
           : new Chosen(device);
     }
     boolean isServed =
@@ -122,7 +124,9 @@ final class InterfaceChooser {
   }
 
   private None fromOtherRelay(String interfaces) {
-    return new None("another relay serves it, and " + interfaces + " on the link of " + hop.link());
+    return new None(
+        SkipCause.OTHER_RELAY,
+        "another relay serves it, and " + interfaces + " on the link of " + hop.link());
   }
 
   /** Applies row 3 to relay data without any link-address. */
@@ -131,6 +135,7 @@ final class InterfaceChooser {
     ports = ports.size() == 1 ? ports : portsOn(queriedLinks);
     if (ports.size() != 1) {
       return new None(
+          SkipCause.NO_LINK_ADDRESS,
           "the relay data has no link-address, and "
               + (ports.isEmpty()
                   ? "no interface of this host is on the client's link"
@@ -142,6 +147,7 @@ final class InterfaceChooser {
         .<Choice>map(
             other ->
                 new None(
+                    SkipCause.NO_LINK_ADDRESS,
                     "the relay data has no link-address, and shows interface %s, but the client's link is on %s"
                         .formatted(other.name(), name)))
         .orElse(new Chosen(name));
@@ -168,7 +174,9 @@ final class InterfaceChooser {
     if (id == null) {
       return onLink.size() == 1
           ? unlessOtherPeer(onLink.get(0))
-          : new None(linkAddress(onLink) + ", and the relay sent no Interface-ID");
+          : new None(
+              SkipCause.NO_INTERFACE_ID,
+              linkAddress(onLink) + ", and the relay sent no Interface-ID");
     }
     Optional<HostInterface> named = host.findByNameId(id);
     HostInterface found = host.findById(id).filter(HostInterface::canRoute).orElse(null);
@@ -191,7 +199,9 @@ final class InterfaceChooser {
       }
       return isCertain(onLink) && canProbe(linkPort) && !found.peer().equals(hop.peer())
           ? new Unverified(hop.link(), hop.peer(), found, linkPort)
-          : new None(conflict(hop.link(), linkPort, found) + "; " + INDEX_REMEDY);
+          : new None(
+              SkipCause.DOUBTFUL_INDEX,
+              conflict(hop.link(), linkPort, found) + "; " + INDEX_REMEDY);
     }
     return isCertain(onLink) ? new Chosen(onLink.get(0).name()) : noMatch(onLink, id);
   }
@@ -230,7 +240,8 @@ final class InterfaceChooser {
   private Choice unlessEarlierSession(HostInterface named, long lastExchange) {
     if (named.kind() == HostInterface.Kind.PPP
         && lastExchange + CLOCK_SLACK_SECONDS < host.createdAfter(named)) {
-      return new None("the lease is from an earlier PPP session on " + named.name());
+      return new None(
+          SkipCause.EARLIER_SESSION, "the lease is from an earlier PPP session on " + named.name());
     }
     return hasReusableName(named) ? unlessOtherPeer(named) : new Chosen(named.name());
   }
@@ -252,6 +263,7 @@ final class InterfaceChooser {
       return new Chosen(port.name());
     }
     return new None(
+        SkipCause.OUTDATED_RELAY_DATA,
         ("the relay data is outdated: it has peer %s on %s, but %s; add Kea's binding-variables"
                 + " as in kea.md, or make the client renew")
             .formatted(
@@ -273,6 +285,7 @@ final class InterfaceChooser {
         id.size() == Integer.BYTES
             && (id.toArray()[0] == 0 || id.toArray()[Integer.BYTES - 1] == 0);
     return new None(
+        SkipCause.UNKNOWN_INTERFACE_ID,
         "%s, and Interface-ID %s matches no interface that is up on that link%s"
             .formatted(linkAddress(onLink), id, isNumber ? "; " + INDEX_REMEDY : ""));
   }

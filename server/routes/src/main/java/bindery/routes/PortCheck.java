@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PortCheck {
   /** The choice for a prefix that waits for its first probe, which is no reason for a warning. */
-  static final None PENDING = new None("");
+  static final None PENDING = new None(SkipCause.DOUBTFUL_INDEX, "");
 
   private final Unverified evidence;
   private boolean isProbed;
@@ -57,7 +57,7 @@ final class PortCheck {
       // the same link-local address.
       return answersOnNumbered || answersOnOther == null || !isNumberedOnLink()
           ? new Chosen(numbered.name())
-          : new None(describeAnswer(answersOnOther));
+          : new None(SkipCause.DOUBTFUL_INDEX, describeAnswer(answersOnOther));
     }
     if (answersOnOther != null && !answersOnNumbered) {
       return new Chosen(linkPort.name());
@@ -68,6 +68,7 @@ final class PortCheck {
     return !isProbed
         ? PENDING
         : new None(
+            SkipCause.DOUBTFUL_INDEX,
             "%s, and next hop %s %s; %s"
                 .formatted(
                     InterfaceChooser.conflict(evidence.link(), linkPort, numbered),

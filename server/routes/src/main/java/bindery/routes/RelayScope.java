@@ -56,6 +56,11 @@ public record RelayScope(Duid requestor, List<Duid> relays, List<Ipv6Address> li
         .requesting(OPTIONS);
   }
 
+  /** Returns the query for one customer's bindings, on any link. */
+  LeaseQuery lookup(QueryKey key) {
+    return LeaseQuery.of(0, requestor, key).requesting(Set.of(OptionCode.LQ_RELAY_DATA));
+  }
+
   /** Returns the subscription to one subject, or to all bindings if there is none. */
   ActiveQuery subscription(Optional<QuerySubject> subject) {
     return subject

@@ -58,16 +58,8 @@ public final class RouteCalculator {
   /** A route. It is uncertain if the client may have given up the address of the next hop. */
   record Routed(Route route, long expiry, boolean isUncertain) implements Result {}
 
-  /**
-   * No route.
-   *
-   * @param isUnlocated whether the binding has no usable client location
-   */
-  record Skipped(String reason, boolean isUnlocated) implements Result {
-    Skipped(String reason) {
-      this(reason, false);
-    }
-  }
+  /** No route. */
+  record Skipped(SkipCause cause, String reason) implements Result {}
 
   /** A route whose interface depends on probes; see {@link #decide}. */
   record Undecided(InterfaceChooser.Unverified evidence) implements Result {}
@@ -106,6 +98,15 @@ public final class RouteCalculator {
    */
   RouteCalculator forLinks(List<Ipv6Address> links) {
     return new RouteCalculator(rules, device, table, interfaces, new NamedLinks(links));
+  }
+
+  /** Returns the calculator for a service's options. */
+  static RouteCalculator of(RouteOptions options, Supplier<InterfaceSnapshot> interfaces) {
+    RouteCalculator calculator =
+        new RouteCalculator(options.rules(), options.device(), options.table(), interfaces);
+    return options.scope().relays().isEmpty()
+        ? calculator.forLinks(options.scope().links())
+        : calculator;
   }
 
   /** Returns a calculator for clients behind this interface. Reads this host's interfaces once. */
@@ -160,7 +161,7 @@ public final class RouteCalculator {
       Ipv6Prefix prefix, long expiry, ClientLocation location, List<Ipv6Address> links, long now) {
     Optional<String> rejection = rules.rejectionReason(prefix);
     if (rejection.isPresent()) {
-      return new Skipped(rejection.get());
+      return new Skipped(SkipCause.UNROUTABLE_PREFIX, rejection.get());
     }
     Computation attempt = new Computation(interfaces.get(), prefix, expiry, location);
     return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay(links, now);
@@ -172,9 +173,9 @@ public final class RouteCalculator {
     if (choice instanceof InterfaceChooser.Chosen chosen) {
       return new Routed(route(prefix, nextHop, chosen.name()), expiry, false);
     }
-    return choice instanceof InterfaceChooser.Unverified evidence
-        ? new Undecided(evidence)
-        : new Skipped(((InterfaceChooser.None) choice).reason());
+    return choice instanceof InterfaceChooser.None none
+        ? new Skipped(none.cause(), none.reason())
+        : new Undecided((InterfaceChooser.Unverified) choice);
   }
 
   private Route route(Ipv6Prefix prefix, Ipv6Address nextHop, String name) {
@@ -227,16 +228,16 @@ public final class RouteCalculator {
     Result byAddress(long now) {
       List<LeasedAddress> usable = NextHopRule.usable(location.addresses(), now);
       if (usable.isEmpty()) {
-        return new Skipped("no next hop: " + NextHopRule.NO_ADDRESS, true);
+        return new Skipped(SkipCause.NO_NEXT_HOP, "no next hop: " + NextHopRule.NO_ADDRESS);
       }
       List<LeasedAddress> onLink =
           usable.stream().filter(leased -> interfaceOf(leased).isPresent()).toList();
       if (onLink.isEmpty() && device.isEmpty()) {
         return new Skipped(
+            SkipCause.NO_NEXT_HOP,
             "the server has no relay data for the client, and the client's address "
                 + usable.get(0).address()
-                + " does not match the network of exactly one interface",
-            true);
+                + " does not match the network of exactly one interface");
       }
       NextHopRule.Choice choice = NextHopRule.choose(onLink.isEmpty() ? usable : onLink, expiry);
       LeasedAddress chosen = choice.leased();
@@ -259,7 +260,7 @@ public final class RouteCalculator {
       // Otherwise another relay on the same link forwarded the message.
       Hop hop = own.orElseGet(location::nearest);
       if (!NextHopRule.isValid(hop.peer())) {
-        return new Skipped(NextHopRule.describeInvalidPeer(hop.peer()));
+        return new Skipped(SkipCause.INVALID_PEER, NextHopRule.describeInvalidPeer(hop.peer()));
       }
 
       InterfaceChooser chooser = new InterfaceChooser(host, hop, own.isPresent());

@@ -141,6 +141,16 @@ public final class RoutePlan {
     this.seconds = seconds;
   }
 
+  /** Returns an empty plan for a service's options. */
+  static RoutePlan of(RouteOptions options, RouteCalculator calculator, IntSupplier seconds) {
+    return new RoutePlan(
+        options.protocol(),
+        options.routesMax(),
+        options.removeLimitPermille(),
+        calculator::isInManagedTable,
+        seconds);
+  }
+
   private int expiryOf(long lifetime) {
     return lifetime >= DhcpTime.INFINITY
         ? NEVER

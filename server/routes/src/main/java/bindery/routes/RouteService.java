@@ -65,18 +65,8 @@ public final class RouteService implements AutoCloseable {
     IntSupplier seconds = () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos.getAsLong());
     interfaces = InterfaceMonitor.ofThisHost(IpCommand.DEFAULT, nanos);
     kernel = new IpRoutes(IpCommand.DEFAULT, options.protocol(), interfaces);
-    RouteCalculator calculator =
-        new RouteCalculator(options.rules(), options.device(), options.table(), interfaces);
-    if (options.scope().relays().isEmpty()) {
-      calculator = calculator.forLinks(options.scope().links());
-    }
-    plan =
-        new RoutePlan(
-            options.protocol(),
-            options.routesMax(),
-            options.removeLimitPermille(),
-            calculator::isInManagedTable,
-            seconds);
+    RouteCalculator calculator = RouteCalculator.of(options, interfaces);
+    plan = RoutePlan.of(options, calculator, seconds);
     readSchedule = new RouteReadSchedule(plan, nanos);
     DaemonThreads scanThreads = new DaemonThreads("route-scan");
     kernelSync =

@@ -11,6 +11,7 @@ import bindery.cli.StubLeasequeryServer;
 import bindery.model.Duid;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageBuilder;
+import bindery.wire.QueryKey;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,6 +45,11 @@ final class RoutesCommandTest {
     return answer(query, binding("3fff:0:100::", 7_200, hop("2001:db8:a::1", "fe80::1", RELAY)));
   }
 
+  private static List<MessageBuilder> notAllowed(LeaseQuery query) {
+    return List.of(
+        OneShotLeasequeryServer.reply(query).option(13, MessageBuilder.options().uint16(10)));
+  }
+
   @Test
   @Tag("root") // runs the ip command
   void dryRun_onePrefix_printsIpBatchInput() throws IOException {
@@ -63,17 +69,42 @@ final class RoutesCommandTest {
             "route add 3fff:0:100::/56 via fe80::1 dev eth1 proto 77 metric 2048 expires 7200 onlink");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "02:00:00:00:00:01, is a MAC address",
+    "customer-7, 'expected a prefix such as 3fff:1::/56, an IPv6 address, or a DUID'",
+    "3fff::/200, invalid prefix length 200"
+  })
+  void explain_invalidCustomer_isAUsageError(String customer, String message) {
+    CommandRun run = run("--explain", customer);
+
+    assertThat(run.exit()).isEqualTo(2);
+    assertThat(run.err()).contains("--explain", message);
+  }
+
+  @Test
+  @Tag("root") // runs the ip command
+  void explain_withAServerThatRefusesOtherQueries_findsTheLeaseInTheBulkAnswer()
+      throws IOException {
+    CommandRun run =
+        runAgainst(
+            query ->
+                query.key() instanceof QueryKey.ByRelayId ? onePrefix(query) : notAllowed(query),
+            "--relay=" + RELAY,
+            "--interface=absent0",
+            "--explain=3fff:0:100::1");
+
+    assertThat(run.exit()).as(run.err()).isEqualTo(3);
+    assertThat(run.lines())
+        .contains(
+            "3. ok: the bulk answer is complete, and has the lease",
+            "4. FAILED: this host has no interface absent0");
+  }
+
   @Test
   @Tag("root") // runs the ip command
   void dryRun_refusedOrUnreachable_usesQueryExitCodes() throws IOException {
-    assertThat(
-            runAgainst(
-                query ->
-                    List.of(
-                        OneShotLeasequeryServer.reply(query)
-                            .option(13, MessageBuilder.options().uint16(10))),
-                "--relay",
-                RELAY.toString()))
+    assertThat(runAgainst(RoutesCommandTest::notAllowed, "--relay", RELAY.toString()))
         .satisfies(
             run -> {
               assertThat(run.exit()).isEqualTo(5);

@@ -11,6 +11,7 @@ import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,6 +70,12 @@ public final class Router {
       SystemCommands.run(
           "ip address add %s/64 dev port%d nodad".formatted(linkAddress(port), port));
     }
+  }
+
+  /** Writes /etc/default/bindery-routes, on a new file system in the test's mount namespace. */
+  public static void installSettings(String text) throws IOException {
+    SystemCommands.run("mount -t tmpfs tmpfs /etc/default");
+    Files.writeString(Path.of("/etc/default/bindery-routes"), text);
   }
 
   /** Returns the router's address on a port. */

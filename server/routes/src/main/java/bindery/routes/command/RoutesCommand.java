@@ -11,6 +11,7 @@ import bindery.client.QueryResult;
 import bindery.client.Requestor;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
+import bindery.command.EnvDefaultProvider;
 import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
@@ -22,7 +23,9 @@ import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
 import bindery.model.ListenAddress;
 import bindery.model.Quantity;
+import bindery.routes.CustomerKey;
 import bindery.routes.RelayScope;
+import bindery.routes.RouteExplainer;
 import bindery.routes.RouteOptions;
 import bindery.routes.RouteService;
 import bindery.routes.kernel.RouteRules;
@@ -34,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -52,15 +56,17 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Example: bindery routes --server 2001:db8:ff::1 --server 2001:db8:ff::2",
-      "To preview the changes: bindery routes --server 2001:db8:ff::1 --dry-run"
+      "To preview the changes: bindery routes --server 2001:db8:ff::1 --dry-run",
+      "To find out why a customer has no route: bindery routes --explain 3fff:1::/56"
     },
     mixinStandardHelpOptions = true,
     abbreviateSynopsis = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Stopped by SIGTERM or Ctrl-C. With --dry-run: the server answered.",
+      "0:Stopped by SIGTERM or Ctrl-C. With --dry-run: the server answered. With --explain: the route is right.",
       "1:An error occurred, such as no permission to change routes.",
       "2:The command line is invalid.",
+      "3:With --explain: a step failed.",
       "5:With --dry-run: the server refused the query.",
       "6:With --dry-run: the answer is incomplete.",
       "7:With --dry-run: no server is reachable."
@@ -188,6 +194,38 @@ public final class RoutesCommand extends BaseCommand {
               + " them.")
   private boolean isDryRun;
 
+  private @Nullable String customer;
+  private Optional<ServiceSettings> serviceSettings = Optional.empty();
+
+  // picocli applies the defaults after the arguments, so this can still replace their source.
+  @Option(
+      names = "--explain",
+      paramLabel = "CUSTOMER",
+      description =
+          "Checks the route of one prefix, address or DUID, and prints the first step that fails,"
+              + " with its remedy. Changes nothing. Uses the service's settings in"
+              + " /etc/default/bindery-routes instead of the environment, if that file exists."
+              + " Other options override them.")
+  void setCustomer(@Nullable String text) {
+    customer = text;
+    if (text == null) {
+      return;
+    }
+    try {
+      serviceSettings = ServiceSettings.read(ServiceSettings.FILE);
+    } catch (IOException e) {
+      throw usageError(
+          "--explain: cannot read "
+              + ServiceSettings.FILE
+              + " ("
+              + e
+              + "); run this command as root");
+    }
+    serviceSettings.ifPresent(
+        settings ->
+            commandLine().setDefaultValueProvider(new EnvDefaultProvider(settings.variables())));
+  }
+
   @Option(
       names = "--timeout",
       paramLabel = "DURATION",
@@ -228,11 +266,14 @@ public final class RoutesCommand extends BaseCommand {
 
   @Override
   protected LogFormat logFormat() {
-    return log.format(!isDryRun);
+    return log.format(!isDryRun && customer == null);
   }
 
   @Override
   public Integer call() throws Exception {
+    if (customer != null) {
+      return explain(customer).number();
+    }
     if (!isDryRun) {
       tls.allowInvalidDates();
     }
@@ -249,6 +290,47 @@ public final class RoutesCommand extends BaseCommand {
           service::requestResync,
           STOP_TIMEOUT,
           err());
+    }
+  }
+
+  private ExitCode explain(String text) throws CommandException, IOException, InterruptedException {
+    CustomerKey key;
+    try {
+      key = ServerArguments.applyOption("--explain", CustomerKey::parse, text);
+    } catch (IllegalArgumentException e) {
+      throw usageError(String.valueOf(e.getMessage()));
+    }
+    printSettings();
+    if (duid == null) {
+      duid = RequestorDuid.generate(); // This command stores nothing.
+    }
+    return new RouteExplainer(options(err()), out()).explain(key)
+        ? ExitCode.OK
+        : ExitCode.UNHEALTHY;
+  }
+
+  private void printSettings() {
+    if (serviceSettings.isEmpty()) {
+      out()
+          .println(
+              "Settings: from the environment, because "
+                  + ServiceSettings.FILE
+                  + " does not exist");
+      return;
+    }
+    ServiceSettings settings = serviceSettings.get();
+    out().println("Settings: from " + ServiceSettings.FILE);
+    settings.variables().entrySet().stream()
+        .filter(variable -> variable.getKey().startsWith("BINDERY_"))
+        .forEach(variable -> out().println("   " + variable));
+    out().flush();
+    for (String line : settings.ignoredLines()) {
+      printMessage("Warning: the service ignores the line \"" + line + "\" (expected NAME=VALUE)");
+    }
+    if (commandLine().getDefaultValueProvider() instanceof EnvDefaultProvider defaults) {
+      defaults
+          .unknownVariableWarnings(commandLine(), Set.of())
+          .forEach(warning -> printMessage("Warning: " + warning));
     }
   }
 
