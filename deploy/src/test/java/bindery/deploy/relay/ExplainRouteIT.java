@@ -84,6 +84,9 @@ final class ExplainRouteIT {
       }
       host.ip("-6 route add " + PREFIX + " via fe80::9 dev eth0");
       assertFails("5. FAILED: a foreign route", "Remove that route");
+
+      Router.installSettings("BINDERY_LINK=2001:db8:2::1 # port2\n");
+      assertThat(explain(2, PREFIX)).contains("/etc/default/bindery-routes", "not an IPv6 address");
     }
 
     private RestartableProcess startServers() throws IOException {

@@ -81,7 +81,8 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
     KernelRoute found = used.get();
     Route route = found.route();
     if (route.nextHop().equals(wanted.nextHop()) && route.device().equals(wanted.device())) {
-      return Finding.passed("the kernel has the route " + route);
+      String note = route.table() == port.table() ? "" : ", if ip -6 rule selects that table";
+      return Finding.passed("the kernel has the route " + route + note);
     }
     if (isOwn.test(found)) {
       return new Finding("the kernel has the outdated route " + route, SERVICE_REMEDY);

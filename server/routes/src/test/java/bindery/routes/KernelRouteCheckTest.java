@@ -51,6 +51,13 @@ final class KernelRouteCheckTest {
   }
 
   @Test
+  void route_inAnotherTableThanItsPort_mentionsTheRule() {
+    String route = WANTED + " table 100";
+
+    assertThat(judge(route, own(route, 60)).text()).contains("ip -6 rule");
+  }
+
+  @Test
   void foreignRoute_withALowerMetricOrALongerPrefix_fails() {
     assertThat(
             judge(WANTED, own(WANTED, 60), foreign("3fff::/56 via fe80::9 dev eth0", 1_024)).text())

@@ -224,6 +224,7 @@ public final class RoutesCommand extends BaseCommand {
     serviceSettings.ifPresent(
         settings ->
             commandLine().setDefaultValueProvider(new EnvDefaultProvider(settings.variables())));
+    printSettings(); // An invalid value in the file ends the command before call().
   }
 
   @Option(
@@ -300,7 +301,6 @@ public final class RoutesCommand extends BaseCommand {
     } catch (IllegalArgumentException e) {
       throw usageError(String.valueOf(e.getMessage()));
     }
-    printSettings();
     if (duid == null) {
       duid = RequestorDuid.generate(); // This command stores nothing.
     }
