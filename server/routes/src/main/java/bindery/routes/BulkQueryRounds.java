@@ -85,6 +85,9 @@ final class BulkQueryRounds implements AutoCloseable {
     /** True if the round found a fallback server, and later rounds skip the servers before it. */
     boolean hasFoundFallback;
 
+    /** The time spent on {@link HolderQueries}, which are small and do not lengthen the pause. */
+    long holderNanos;
+
     private final boolean hasSkippedServers;
     private final Set<QuerySubject> byFallback = new HashSet<>();
     private final Set<HostPort> servers = new HashSet<>();

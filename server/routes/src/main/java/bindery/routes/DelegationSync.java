@@ -171,7 +171,7 @@ final class DelegationSync implements AutoCloseable {
     Round round = query(queried, isPoll);
     long now = nanos.getAsLong();
     // A round that had to find a fallback server spent its time waiting for the other servers.
-    long pause = round.hasFoundFallback ? 0 : PAUSE_FACTOR * (now - startNanos);
+    long pause = round.hasFoundFallback ? 0 : PAUSE_FACTOR * (now - startNanos - round.holderNanos);
     long intervalNanos = options.pollInterval().toNanos();
     if (queried.containsAll(unsubscribed)) {
       nextPollNanos = now + Math.max(intervalNanos - (now - startNanos), pause);
@@ -224,7 +224,9 @@ final class DelegationSync implements AutoCloseable {
         .baseTime()
         .ifPresent(time -> subscriptions.rewind(round.answered.keySet(), time, !isConsistent));
     if (round.isFull && !round.answeredByFallback().isEmpty()) {
+      long startNanos = nanos.getAsLong();
       bulk.queryHolders(receiver.omittedByFallback(round.answeredByFallback()), receiver::onHolder);
+      round.holderNanos = nanos.getAsLong() - startNanos;
     }
     Set<QuerySubject> newlyUnknown = subjects.known();
     newlyUnknown.retainAll(round.unknown.keySet());

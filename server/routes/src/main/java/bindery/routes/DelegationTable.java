@@ -10,6 +10,7 @@ import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,6 +58,7 @@ final class DelegationTable {
   private final List<Duid> relayIds;
   private final boolean routesAddresses;
   private final IntSupplier seconds;
+  private final InstantSource wallClock;
   private final PortChecks checks;
 
   // The latest claim on each prefix, which links to earlier ones.
@@ -71,6 +73,9 @@ final class DelegationTable {
   // The claimed prefixes that a fallback server has stopped reporting, within the remove limit.
   private final Set<Ipv6Prefix> droppedByFallback = new HashSet<>();
 
+  // The last holders of the prefixes whose routes the remove limit may hold.
+  private final Map<Ipv6Prefix, Long> formerHolders = new HashMap<>();
+
   private Map<Target, Change> changes = new HashMap<>();
   private boolean isInRound;
   private boolean hasDroppedChanges;
@@ -80,6 +85,7 @@ final class DelegationTable {
    * States that a subject contains a prefix.
    *
    * @param holder a hash of the client's DUID
+   * @param exchangeTime the client's last exchange; see {@link #exchangeTime}
    * @param isFromCluster whether a node has reported the prefix for this client
    * @param isFromFallback whether the last report came from another server than a node
    */
@@ -87,6 +93,7 @@ final class DelegationTable {
       QuerySubject subject,
       long holder,
       long expiry,
+      long exchangeTime,
       ClientLocation location,
       int round,
       boolean isFromCluster,
@@ -98,6 +105,7 @@ final class DelegationTable {
           subject,
           holder,
           expiry,
+          exchangeTime,
           location,
           round,
           isFromCluster,
@@ -130,12 +138,14 @@ final class DelegationTable {
       RouteCalculator calculator,
       List<Duid> relayIds,
       boolean routesAddresses,
-      IntSupplier seconds) {
+      IntSupplier seconds,
+      InstantSource wallClock) {
     this.plan = plan;
     this.calculator = calculator;
     this.relayIds = relayIds;
     this.routesAddresses = routesAddresses;
     this.seconds = seconds;
+    this.wallClock = wallClock;
     checks = new PortChecks(plan, seconds);
   }
 
@@ -146,6 +156,12 @@ final class DelegationTable {
       hash = (hash ^ (b & 0xff)) * 0x100000001b3L;
     }
     return hash;
+  }
+
+  // In seconds since 1970. The plan's clock stops while a virtual machine is paused, and a lease
+  // that is reported afterwards would look older than it is.
+  private long exchangeTime(ClientData data) {
+    return wallClock.instant().getEpochSecond() - data.cltAge();
   }
 
   private List<LeaseOption> prefixes(ClientData data) {
@@ -192,6 +208,7 @@ final class DelegationTable {
       Set<QuerySubject> complete, Set<QuerySubject> byFallback, Set<QuerySubject> unanswered) {
     isInRound = false;
     changes = new HashMap<>();
+    formerHolders.keySet().removeIf(prefix -> !plan.contains(prefix));
     unconfirmed.removeAll(complete);
     unconfirmed.addAll(unanswered);
     if (!complete.isEmpty()) {
@@ -210,6 +227,7 @@ final class DelegationTable {
     if (droppedByFallback.contains(prefix)) {
       plan.remove(prefix);
     } else {
+      formerHolders.put(prefix, Objects.requireNonNull(claims.get(prefix)).holder());
       plan.markMissing(prefix);
     }
   }
@@ -252,7 +270,7 @@ final class DelegationTable {
     return claim.round() != round;
   }
 
-  /** Withdraws an omitted prefix if another client holds it, or if its client has moved. */
+  /** Withdraws an omitted prefix if another client has got it since, or if its client has moved. */
   void onHolder(Ipv6Prefix prefix, ClientData data) {
     Claim claim = claims.get(prefix);
     boolean isHeld =
@@ -269,7 +287,11 @@ final class DelegationTable {
         claim.isFromFallback()
             && !location.hops().isEmpty()
             && !location.hasSamePath(claim.location());
-    if (hasMoved || claim.holder() != holder(data)) {
+    // A spare or a former host can still have the prefix's previous holder.
+    boolean isReassigned =
+        claim.holder() != holder(data)
+            && (claim.isFromFallback() || exchangeTime(data) >= claim.exchangeTime());
+    if (hasMoved || isReassigned) {
       withdraw(prefix);
       removeClaims(prefix);
     }
@@ -404,7 +426,10 @@ final class DelegationTable {
         location = claim.location();
       }
     }
-    if (latest != null && latest.holder() != holder) {
+    Long formerHolder = formerHolders.remove(prefix);
+    if (latest != null
+        ? latest.holder() != holder
+        : formerHolder != null && formerHolder != holder) {
       plan.invalidateAdopted(prefix);
     }
     droppedByFallback.remove(prefix);
@@ -416,6 +441,7 @@ final class DelegationTable {
             subject,
             holder,
             Expiry.of(lease.validLifetime(), now),
+            exchangeTime(data),
             location,
             round,
             isKnownToCluster,

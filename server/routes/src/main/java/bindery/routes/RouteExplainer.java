@@ -11,6 +11,7 @@ import bindery.routes.kernel.Route;
 import bindery.wire.ClientData;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -49,7 +50,12 @@ public final class RouteExplainer {
     plan = RoutePlan.of(options, calculator, seconds);
     table =
         new DelegationTable(
-            plan, calculator, options.scope().relays(), options.routesAddresses(), seconds);
+            plan,
+            calculator,
+            options.scope().relays(),
+            options.routesAddresses(),
+            seconds,
+            InstantSource.system());
   }
 
   /**

@@ -65,6 +65,7 @@ public final class RoutePlan {
   private static final int IN_CHECK = 1_024; // the running check has yet to add it
   private static final int SUBMITTED =
       2_048; // the kernel may have the route, even if not INSTALLED
+  private static final int DOUBTED = 4_096; // INSTALLED, but a refused check may have found it lost
 
   private final int protocol;
   private final int routesMax;
@@ -164,6 +165,9 @@ public final class RoutePlan {
   /** Adds or updates a route; returns false if the route limit is reached. */
   public synchronized boolean put(Route route, long validLifetime) {
     int row = table.find(route.prefix());
+    if (row >= 0 && !table.hasFlag(row, STALE)) {
+      table.clearFlags(row, DOUBTED); // a retry has succeeded
+    }
     if (row < 0) {
       if (table.size() >= routesMax) {
         return false;
@@ -235,12 +239,16 @@ public final class RoutePlan {
         && table.hasSameTarget(row, new Route(prefix, nextHop, device, table.table(row)));
   }
 
-  /** Notes that a prefix went to another client, so its route from an earlier run is wrong. */
+  /** Notes that a prefix went to another client, so its adopted or held route is wrong. */
   synchronized void invalidateAdopted(Ipv6Prefix prefix) {
     int row = table.find(prefix);
     if (row >= 0) {
-      table.clearFlags(row, ADOPTED);
+      table.clearFlags(row, ADOPTED | HELD);
     }
+  }
+
+  synchronized boolean contains(Ipv6Prefix prefix) {
+    return table.find(prefix) >= 0;
   }
 
   /** Removes the route of a prefix, and returns whether there is one. */
@@ -509,7 +517,7 @@ public final class RoutePlan {
       table.clearFlags(row, STALE);
     }
     table.setFlags(row, INSTALLED | SUBMITTED);
-    table.clearFlags(row, UNLISTED);
+    table.clearFlags(row, UNLISTED | DOUBTED);
   }
 
   synchronized void endListing() {
@@ -561,6 +569,7 @@ public final class RoutePlan {
       } else if (!table.hasFlag(row, REFUSED)
           && (table.hasFlag(row, INSTALLED)
               ? table.hasFlag(row, STALE)
+                  && !(table.hasFlag(row, DOUBTED) && table.hasFlag(row, FOREIGN))
               : !table.hasFlag(row, FOREIGN))) {
         changes.add(change(row, now));
         table.setFlags(row, INSTALLED | SUBMITTED);
@@ -604,10 +613,15 @@ public final class RoutePlan {
   /**
    * Records that the kernel refused a check for another reason than a duplicate. Linux validates
    * the next hop before it looks for a duplicate, so the route may still exist. The retry is
-   * therefore a replacement, which succeeds either way.
+   * therefore a replacement, which succeeds either way. Like an addition, it waits while there is a
+   * foreign route.
    */
   synchronized void markCheckRefused(Ipv6Prefix prefix) {
     markRefused(RouteChange.Kind.REPLACE, prefix);
+    int row = table.find(prefix);
+    if (row >= 0) {
+      table.setFlags(row, DOUBTED);
+    }
   }
 
   /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */

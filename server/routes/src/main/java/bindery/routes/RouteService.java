@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -76,7 +77,12 @@ public final class RouteService implements AutoCloseable {
         new DelegationTracker(
             plan,
             new DelegationTable(
-                plan, calculator, options.scope().relays(), options.routesAddresses(), seconds),
+                plan,
+                calculator,
+                options.scope().relays(),
+                options.routesAddresses(),
+                seconds,
+                InstantSource.system()),
             this::wake,
             nanos);
     delegationSync = new DelegationSync(options, interfaces, delegations, nanos);

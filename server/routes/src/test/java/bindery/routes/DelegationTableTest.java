@@ -364,6 +364,38 @@ final class DelegationTableTest {
   }
 
   @Test
+  void fallback_withAnOlderLeaseOfAnotherClient_keepsTheRoute() {
+    ClientData other = on(B, 2, P);
+    ClientData outdated =
+        new ClientData(other.client(), 60, other.leases(), other.relayData(), List.of());
+
+    assertThat(routesAfterFirstOmission(outdated)).containsExactly(ON_A);
+  }
+
+  @Test
+  void heldRoute_withoutNewRelayData_staysOnlyForItsOwnClient() {
+    RoutePipelineFixture router =
+        new RoutePipelineFixture(100, false, 100, port("eth1", 1, "2001:db8:a::1/64"));
+    router.table.beginRound();
+    for (int i = 1; i <= 30; i++) {
+      router.table.onAnswer(A, on(A, i, "3fff:" + i + "::/56"), false);
+    }
+    assertThat(router.table.endRound(Set.of(A), Set.of(), Set.of())).isTrue();
+    for (int poll = 0; poll < 2; poll++) {
+      router.table.beginRound();
+      assertThat(router.table.endRound(Set.of(A), Set.of(), Set.of())).isTrue();
+      assertThat(router.plan.removeMissing(device -> true)).isEqualTo(30);
+    }
+
+    router.table.onChange(A, direct(1, lease("3fff:1::/56", 7_200)));
+    router.table.onChange(A, direct(99, lease("3fff:2::/56", 7_200)));
+
+    assertThat(router.routes())
+        .contains("3fff:1::/56 via fe80::1 dev eth1")
+        .noneMatch(route -> route.startsWith("3fff:2::/56"));
+  }
+
+  @Test
   void fallback_thatGrantsAReleasedPrefixAgainWithoutRelayData_keepsItsNextHop() {
     round(A, on(A, 1, P));
     fallbackRound(A, on(A, 1, P));

@@ -318,6 +318,21 @@ final class KernelRouteSyncTest {
   }
 
   @Test
+  void check_refused_addsNoRouteBesideAForeignOne() throws IOException {
+    refuseCheck();
+    kernel.clear();
+    schedule.onInterfaceChange("eth1", true);
+    syncAfter(1);
+    putForeign(MOVED);
+    syncAfter(10);
+    kernel.nextHopError = route -> "";
+    schedule.onInterfaceChange("eth1", true);
+    syncAfter(1);
+
+    assertThat(kernel.routesOf(FakeKernelRoutes.PROTOCOL)).isEmpty();
+  }
+
+  @Test
   void check_refused_doesNotDelayAMove() throws IOException {
     refuseCheck();
     plan.put(route(MOVED), 7_200);

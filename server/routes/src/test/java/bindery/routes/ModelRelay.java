@@ -8,6 +8,7 @@ import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RoutesForbiddenException;
 import bindery.wire.ClientData;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -56,7 +57,8 @@ final class ModelRelay {
             calculator::isInManagedTable,
             this::seconds);
     private final DelegationTable table =
-        new DelegationTable(plan, calculator, List.of(), false, this::seconds);
+        new DelegationTable(
+            plan, calculator, List.of(), false, this::seconds, () -> Instant.ofEpochSecond(now));
     private final RouteReadSchedule schedule = new RouteReadSchedule(plan, this::nanos);
     private final KernelRouteSync sync =
         new KernelRouteSync(plan, kernel, schedule, Runnable::run, this::nanos);

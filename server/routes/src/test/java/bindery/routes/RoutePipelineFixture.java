@@ -4,6 +4,7 @@ import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -36,7 +37,14 @@ final class RoutePipelineFixture {
             removeLimitPermille,
             calculator::isInManagedTable,
             () -> now);
-    table = new DelegationTable(plan, calculator, List.of(), routesAddresses, () -> now);
+    table =
+        new DelegationTable(
+            plan,
+            calculator,
+            List.of(),
+            routesAddresses,
+            () -> now,
+            () -> Instant.ofEpochSecond(now));
   }
 
   /** Reads the kernel's routes, as the service does at startup. */
