@@ -43,6 +43,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private final Duration reconcileEvery;
   private final BooleanSupplier isReady;
   private final BackgroundRunner runner;
+  private final BacklogFollowUp followUp = new BacklogFollowUp();
   private final AtomicBoolean isRequested = new AtomicBoolean();
   private final AtomicBoolean isPollRequested = new AtomicBoolean();
 
@@ -164,7 +165,11 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     Duration delay = gaps.causeCount() == stalledCauseCount ? reconcileEvery : retryDelay;
     boolean isScheduled =
         isNeeded && isDue(lastAttemptEndNanos, minimumPause) && isDue(lastAttemptEndNanos, delay);
-    if ((wasRequested || isScheduled) && isReady.getAsBoolean()) {
+    boolean followsBacklog = followUp.isDue(gaps.timeSinceLastCause());
+    if ((wasRequested || isScheduled || followsBacklog) && isReady.getAsBoolean()) {
+      if (followsBacklog) {
+        followUp.onStarted();
+      }
       reconcile(pollResult);
     }
   }
@@ -199,6 +204,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       case WHOLE -> {
         gaps.closeIfReconciled(causeCount);
         coverage.onReconciled(startTime, causeCount);
+        followUp.onReconciled(gaps.currentGap().isPresent());
         lastSuccessNanos = now;
         retryDelay = RETRY_DELAY_MIN;
       }

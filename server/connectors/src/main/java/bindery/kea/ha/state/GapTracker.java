@@ -47,6 +47,8 @@ public final class GapTracker implements AutoCloseable {
 
   @GuardedBy("this") private boolean isInherited; // whether an earlier run opened the current gap
 
+  @GuardedBy("this") private long lastCauseNanos;
+
   private volatile long lastLossNanos;
 
   public record Gap(Instant since, String reason) {
@@ -137,6 +139,7 @@ public final class GapTracker implements AutoCloseable {
 
   private synchronized void open(String reason, Instant since, boolean isExpected) {
     causeCount++;
+    lastCauseNanos = scheduler.nanoTime();
     if (current != null) {
       return;
     }
@@ -247,6 +250,11 @@ public final class GapTracker implements AutoCloseable {
    */
   public synchronized long causeCount() {
     return causeCount;
+  }
+
+  /** Returns the time since the last cause, such as an old update from Kea's backlog. */
+  public synchronized Duration timeSinceLastCause() {
+    return Duration.ofNanos(scheduler.nanoTime() - lastCauseNanos);
   }
 
   /** Closes the gap after a successful reconciliation, unless a new cause arose during it. */
