@@ -30,6 +30,7 @@ import bindery.tls.CapturedLog;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.FeederStatus;
+import bindery.v1.Finding;
 import bindery.v1.Open;
 import bindery.v1.SourceStatus;
 import java.io.IOException;
@@ -267,8 +268,33 @@ final class RunningFeederTest {
     assertThat(history(granted).exit()).isEqualTo(6);
     assertThat(history(besideGuest).exit()).isZero();
     eventually(() -> assertThat(status().getWarningsList()).contains("sweep-held"));
-    assertThat(guests()).isEmpty();
+    assertThat(guests()).containsExactly("live.former-owner");
+    assertThat(succeed("health"))
+        .containsIgnoringWhitespaces(
+            "bindery source remove-feeder " + source + " live.former-owner");
     awaitLeasesOnLink(4);
+
+    succeed("source remove-feeder " + source + " live.former-owner");
+    assertThat(status().getWarningsList()).doesNotContain("stopped-guest");
+  }
+
+  @Test
+  @Tag("slow")
+  void stoppedGuest_isWarnedAbout_onlyIfItHasServedAClient() throws Exception {
+    Path original = leaseFile("first", 3);
+    grant(original, 4, Instant.now().minusSeconds(60));
+    new Feeder("live", original, 1).awaitOutput("resynced", 1);
+    Path leases = leaseFile("second", 3);
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    eventually(() -> assertThat(status().getWarningsList()).isEmpty());
+
+    grant(leases, 4, Instant.now());
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+
+    eventually(() -> assertThat(status().getWarningsList()).containsExactly("stopped-guest"));
+    assertThat(succeed("health"))
+        .containsIgnoringWhitespaces(
+            "bindery source remove-feeder " + source + " " + guests().get(0));
   }
 
   private List<String> guests() throws Exception {
@@ -373,10 +399,12 @@ final class RunningFeederTest {
                   .doesNotContain("event=source_overwritten"));
     }
     awaitLeasesOnLink(4);
+    assertThat(feeder.tailer.findings()).map(Finding::getName).containsExactly("import-kept");
 
     grant(outdated, 1, Instant.now());
     feeder.awaitOutput("resynced", 2);
     awaitLeasesOnLink(2);
+    assertThat(feeder.tailer.findings()).isEmpty();
   }
 
   @Test
@@ -448,7 +476,10 @@ final class RunningFeederTest {
     new Feeder("partner", leaseFile("partner", 3), 1).awaitOutput("resynced", 1).stop();
     assertThat(check().getImportGeneration()).isZero();
 
-    assertThat(answer("y\n", importOld).exit()).isZero();
+    CommandRun imported = answer("y\n", importOld);
+    assertThat(imported.exit()).isZero();
+    assertThat(imported.err()).contains("the import removed no leases");
+    assertThat(status().getWarningsList()).doesNotContain("sweep-held");
     succeed("link delete --yes " + source + "/1");
     feeder.awaitOutput("resynced", 2).awaitOutput("link new", 2);
     awaitLeasesOnLink(3);

@@ -39,6 +39,7 @@ public final class FeederNameGuard {
   private final String feeder;
   private final Scheduler scheduler;
   private final LongSupplier random;
+  private final long host;
 
   @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
@@ -85,6 +86,7 @@ public final class FeederNameGuard {
     this.feeder = feeder;
     scheduler = environment.scheduler();
     random = environment.random();
+    host = environment.host();
     instance = newInstance();
     identity.setInstallation(environment.installation().applyAsLong(ownPath));
     waitStartNanos = scheduler.nanoTime();
@@ -111,6 +113,7 @@ public final class FeederNameGuard {
     Open.Builder role =
         Open.newBuilder()
             .setGuestIdentity(identity)
+            .setHost(host)
             .setTakesOver(takesOver && rival.isLongRunning());
     replacesInstance.ifPresent(role::setReplacesInstance);
     FeederId id = new FeederId(source, feeder, last.getEpoch(), instance, role.build());

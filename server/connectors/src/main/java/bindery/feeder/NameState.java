@@ -44,10 +44,10 @@ enum NameState {
     RIVAL_IS_PACKAGED,
     /** A long-running rival has stayed for a minute after the start of the wait, or a reload. */
     OVERLAP_ENDED,
-    /** The rival's clients use this feeder's server, and the rival has left or sends no grants. */
-    CLIENTS_MOVED,
     /** The rival has been away for longer than it needs to fail over to another node. */
     RIVAL_LEFT,
+    /** The rival's clients use this feeder's server, and the rival has left or sends no grants. */
+    CLIENTS_MOVED,
     RELOADED,
     OPENED,
     OPEN_REFUSED,

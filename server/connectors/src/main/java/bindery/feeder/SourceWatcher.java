@@ -33,6 +33,7 @@ public final class SourceWatcher {
   private long linksRevision;
   private @Nullable PendingImport pending;
   private volatile boolean areHeartbeatsExpected;
+  private volatile boolean isImportKept;
 
   /**
    * An import that the feeder has not undone.
@@ -79,6 +80,11 @@ public final class SourceWatcher {
     return areHeartbeatsExpected;
   }
 
+  /** Returns whether the feeder has declined to undo an import. Thread-safe. */
+  public boolean isImportKept() {
+    return isImportKept;
+  }
+
   private void onChecked(CheckFeederResponse source) {
     lifecycle.onChecked(source);
     areHeartbeatsExpected = source.getExpectsHeartbeats();
@@ -106,6 +112,7 @@ public final class SourceWatcher {
             || undoImport.test(newestGrant(source, current.seen())))) {
       pending = null;
     }
+    isImportKept = pending != null;
   }
 
   private static Instant newestGrant(CheckFeederResponse source, Instant seen) {

@@ -4,6 +4,7 @@ import bindery.base.Scheduler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.ClientConnection;
 import bindery.grpc.GrpcErrors;
+import bindery.grpc.Proposer;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Source;
@@ -32,16 +33,19 @@ final class CheckFeederHandler implements AutoCloseable {
   private final Supplier<CompletableFuture<?>> barrier;
   private final Supplier<StoreView> views;
   private final SessionLocator sessions;
+  private final GuestOffers offers; // used only by the reader
   private final ExecutorService reader;
 
   CheckFeederHandler(
       Supplier<CompletableFuture<?>> barrier,
       Supplier<StoreView> views,
       SessionLocator sessions,
+      Proposer proposer,
       Scheduler scheduler) {
     this.barrier = barrier;
     this.views = views;
     this.sessions = sessions;
+    offers = new GuestOffers(sessions, proposer);
     reader = scheduler.newExecutor("feeder-checks", 1, QUEUED_MAX);
   }
 
@@ -121,6 +125,8 @@ final class CheckFeederHandler implements AutoCloseable {
   static OpenSession toCommand(Open open, CheckFeederResponse previous) {
     // A guest that is restarted instead of reloaded does not know that it takes over.
     boolean wasGuest = open.getGuestOf().isEmpty() && previous.getGuest().getEpoch() != 0;
+    // Without an instance to replace, a takeover follows the feeder's own start or reload.
+    boolean isRequested = open.getTakesOver() ? !open.hasReplacesInstance() : !wasGuest;
     return OpenSession.newBuilder()
         .setSource(open.getSource())
         .setFeeder(open.getFeeder())
@@ -129,7 +135,9 @@ final class CheckFeederHandler implements AutoCloseable {
         .setGuestOf(open.getGuestOf())
         .setTakesOver(open.getTakesOver() || wasGuest)
         .setFormerGuest(wasGuest ? previous.getGuest().getName() : "")
-        .setAwaitsRepair(open.getDefersToRunningFeeder() && previous.getHasRunningFeeder())
+        .setHost(open.getHost())
+        .setIsRequested(isRequested)
+        .setFormerAddress(previous.getAddress())
         .build();
   }
 
@@ -169,9 +177,7 @@ final class CheckFeederHandler implements AutoCloseable {
               .findFirst()
               .orElse(Source.getDefaultInstance());
       if (request.hasGuestIdentity() && view.rules().acceptsGuests()) {
-        new GuestOffers(sessions, view.rules().limits())
-            .find(source, request, client.address())
-            .ifPresent(response::setGuest);
+        offers.find(view, source, request, client.address()).ifPresent(response::setGuest);
       }
       for (Feeder feeder : Guests.excludeFrom(source)) {
         response.setHasRunningFeeder(

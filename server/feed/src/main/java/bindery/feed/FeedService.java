@@ -86,6 +86,7 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
                 replica::barrier,
                 replica.store()::view,
                 new SessionLocator(sessions, () -> replica.status().members()),
+                proposer,
                 scheduler),
             FeedLimits.DEFAULT,
             metrics,

@@ -97,6 +97,9 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
 
   @GuardedBy("this") private boolean halfClosed;
 
+  // True for an import that a running feeder will undo.
+  private volatile boolean removesNothing;
+
   /** Creates the handler of a new stream, which calls {@code onClose} exactly once. */
   FeedSession(
       FeedContext context,
@@ -256,7 +259,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   }
 
   private void proposeSession(Open open, CheckFeederResponse previous) {
-    Opened.Builder opened = Opened.newBuilder().setGuest(!open.getGuestOf().isEmpty());
+    removesNothing = open.getDefersToRunningFeeder() && previous.getHasRunningFeeder();
+    Opened.Builder opened =
+        Opened.newBuilder()
+            .setGuest(!open.getGuestOf().isEmpty())
+            .setRemovesNothing(removesNothing);
     if (open.getInstance() != 0) {
       opened.setPrevious(previous);
     }
@@ -293,7 +300,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         state = State.OPEN;
         queue =
             new SessionQueue(
-                open.getSource(), open.getFeeder(), result.getOpen().getSession(), this);
+                open.getSource(),
+                open.getFeeder(),
+                result.getOpen().getSession(),
+                open.getHost(),
+                this);
         nextSequence = result.getOpen().getLastSequence() + 1;
         priorityTracker = new StreamPriorityTracker(result.getOpen().getSyncOpen());
         unchangedFilter =
@@ -357,7 +368,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
               + " is out of range (expected at least 1)");
       return;
     }
-    MappedBatch mapped = map(batch);
+    MappedBatch mapped = map(removesNothing ? withIncompleteResyncs(batch) : batch);
     long expected;
     String source;
     synchronized (this) {
@@ -402,6 +413,16 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
           warning.getMessage(),
           warningLogLimit.countedOnly());
     }
+  }
+
+  private static Batch withIncompleteResyncs(Batch batch) {
+    Batch.Builder changed = batch.toBuilder();
+    for (int i = 0; i < batch.getItemsCount(); i++) {
+      if (batch.getItems(i).hasEndSync()) {
+        changed.getItemsBuilder(i).getEndSyncBuilder().setIncomplete(true);
+      }
+    }
+    return changed.build();
   }
 
   private MappedBatch map(Batch batch) {

@@ -24,7 +24,7 @@ record ProposedEntry(
   static final int LEVEL = 1;
 
   // A group's tags, lengths and numbers, excluding names.
-  private static final int GROUP_BYTES = 64;
+  private static final int GROUP_BYTES = 73;
 
   ProposedEntry {
     parts = List.copyOf(parts);
@@ -77,6 +77,7 @@ record ProposedEntry(
                 .setSource(from.source())
                 .setFeeder(from.feeder())
                 .setSession(from.session())
+                .setHost(from.host())
                 .setFirstSequence(segment.firstSequence());
         bytes += groupHeaderBytes(from);
         group = target;

@@ -29,6 +29,7 @@ final class SessionQueue {
   private final String source;
   private final String feeder;
   private final long session;
+  private final long host;
   private final Receiver receiver;
 
   private final Deque<BatchSegment> waiting = new ArrayDeque<>();
@@ -39,10 +40,11 @@ final class SessionQueue {
   private boolean closed;
   private @Nullable Status failure;
 
-  SessionQueue(String source, String feeder, long session, Receiver receiver) {
+  SessionQueue(String source, String feeder, long session, long host, Receiver receiver) {
     this.source = source;
     this.feeder = feeder;
     this.session = session;
+    this.host = host;
     this.receiver = receiver;
   }
 
@@ -56,6 +58,10 @@ final class SessionQueue {
 
   long session() {
     return session;
+  }
+
+  long host() {
+    return host;
   }
 
   Receiver receiver() {

@@ -43,6 +43,7 @@ final class FeedServerFixture implements AutoCloseable {
             () -> CompletableFuture.completedFuture(0),
             noStore,
             new SessionLocator(sessions, List::of),
+            proposer,
             Scheduler.system());
     feed =
         new FeedService(

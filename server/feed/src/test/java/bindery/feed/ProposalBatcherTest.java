@@ -39,6 +39,7 @@ final class ProposalBatcherTest {
               "source",
               "f" + i,
               i + 1,
+              0,
               new SessionQueue.Receiver() {
                 @Override
                 public void onCommitted(BatchSegment segment, BatchSegment.Commit commit) {

@@ -141,6 +141,28 @@ final class ScriptedDaysTest {
         .doesNotContain("The cluster refuses");
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "60 kill-feeder A 99999; 120 move 1 at-t1",
+        "60 move 1 rebind; 600 stop-feeder A 99999",
+        "60 move 1 rebind; 600 stop-feeder B 99999",
+        "60 spare copy warm; 240 kill-feeder A 99999; 300 stop-feeder B 30"
+      })
+  void hostThatServesWithoutAFeeder_isWarnedAbout(String events) {
+    Scores scores = play("kea-csv", events + "; 660 arrive 30; 660 arrive 31");
+
+    assertThat(scores.faults()).as(text()).contains(Score.UNFED_WARNED);
+    assertThat(scores.isSilent()).as(text()).isFalse();
+  }
+
+  @Test
+  void failover_warnsOnlyUntilTheNewHostHasServedEachLink() {
+    var unused = play("kea-csv", "120 failover power-off at-t1 no-reload");
+
+    assertThat(text()).containsSubsequence("(stopped-guest)", "The warning stopped-guest ends");
+  }
+
   @Test
   void finalize_raisesTheLevel() {
     var unused = play("kea-csv", "0 finalize 600");

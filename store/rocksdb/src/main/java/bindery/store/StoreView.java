@@ -49,6 +49,7 @@ import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSelector;
 import bindery.store.scan.LastGrant;
+import bindery.store.scan.LeaseWriters;
 import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
 import bindery.store.source.PendingJobs;
@@ -377,6 +378,12 @@ public final class StoreView implements AutoCloseable {
   public synchronized Map<Integer, List<LastGrant>> sampleLastGrants() {
     checkOpen();
     return LastGrant.sampleBySource(pinned, clocks());
+  }
+
+  /** Runs the next step of a search for the feeders that wrote a source's leases. */
+  public synchronized void advance(LeaseWriters search) {
+    checkOpen();
+    search.step(pinned, clocks(), clusterTime().second());
   }
 
   /** Returns the unfinished jobs, oldest first. */

@@ -121,7 +121,8 @@ public final class BindingArbitraries {
                         longs[3], ((String) rest[1]).replaceAll("[\\ud800-\\udfff]", "x")),
                     longs[0] % 2 == 0 ? longs[1] : longs[0],
                     longs[2] % 2 == 0,
-                    longs[3] % 2 == 0));
+                    longs[3] % 2 == 0,
+                    longs[1] % 2 == 0));
   }
 
   public static Arbitrary<BindingRecord> bindings() {

@@ -66,6 +66,7 @@ public final class StoreSamples {
         LeaseDescription.EMPTY,
         0,
         false,
+        false,
         false);
   }
 

@@ -121,7 +121,7 @@ public abstract sealed class SourceCommands extends BaseCommand {
       description = {
         "Removes a feeder that will not return, such as one that was renamed. Until then, the lease"
             + " history of its source is unknown from the time at which it stopped. No lease is removed.",
-        "After the removal of a stopped guest, the next resync of the source removes the leases that only the guest had."
+        "After the removal of a stopped guest, the next resync of the source removes the leases that only the guest had. If the guest has served clients, they go on hold instead."
       },
       footer = {"", "Example: bindery source remove-feeder kea1 kea-csv"},
       mixinStandardHelpOptions = true)

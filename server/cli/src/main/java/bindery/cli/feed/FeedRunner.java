@@ -46,7 +46,9 @@ final class FeedRunner {
     /** Ended as complete, so a sweep follows. */
     COMPLETE,
     /** Ended as incomplete, so nothing is swept. */
-    INCOMPLETE
+    INCOMPLETE,
+    /** Ended as incomplete, because a running feeder will undo the import. */
+    BESIDE_FEEDER
   }
 
   /**
@@ -132,9 +134,14 @@ final class FeedRunner {
     } while (feed.sendFollowUps());
     if (isSync) {
       boolean isComplete = isFullyRead && tally.isClean();
-      feed.endSync(isComplete);
+      boolean isBesideFeeder = stream.opened().getRemovesNothing();
+      feed.endSync(isComplete && !isBesideFeeder);
       stream.flush();
-      syncPhase = isComplete && tally.isClean() ? SyncPhase.COMPLETE : SyncPhase.INCOMPLETE;
+      if (isBesideFeeder) {
+        syncPhase = SyncPhase.BESIDE_FEEDER;
+      } else {
+        syncPhase = isComplete && tally.isClean() ? SyncPhase.COMPLETE : SyncPhase.INCOMPLETE;
+      }
     }
   }
 
@@ -199,6 +206,10 @@ final class FeedRunner {
       err.println(
           switch (syncPhase) {
             case COMPLETE -> sweepSummary;
+            case BESIDE_FEEDER ->
+                "the import removed no leases, because the source has a running feeder, whose next"
+                    + " resync undoes the import; to replace the source's leases, stop that feeder"
+                    + " and import again";
             case INCOMPLETE ->
                 "the resync removed no leases, because some lines could not be fed; fix the input"
                     + " and run the feed again";

@@ -52,7 +52,7 @@ record ImportPrompt(Confirmation confirmation, ApiArguments api, PrintWriter err
             .formatted(source.getName(), names.isEmpty() ? "" : ": " + String.join(", ", names)));
     if (overwrites) {
       lines.add(
-          "This import replaces the leases of the source. Those that its input lacks are removed or put on hold. Relays can get wrong routes until the feeder's next resync undoes the import.");
+          "This import can replace leases of the source. Relays can get wrong routes until the feeder's next resync undoes the import. Beside a packaged feeder that resyncs, it removes no lease.");
       lines.add("To keep both sets of leases, use another --source.");
     }
     if (displaces) {

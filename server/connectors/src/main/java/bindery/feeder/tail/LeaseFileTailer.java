@@ -34,6 +34,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaseFileTailer {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileTailer.class);
+
+  private static final Finding IMPORT_KEPT =
+      Finding.newBuilder()
+          .setName("import-kept")
+          .setMessage(
+              "a one-time import may have replaced leases of the DHCP server, and is newer than the"
+                  + " feeder's lease file. This ends when the server writes to that file. If the"
+                  + " import was wrong, reload the feeder. If the server now uses another file,"
+                  + " restart the feeder with it")
+          .setHidesLeases(true)
+          .setMissesUpdates(true)
+          .build();
 
   private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
@@ -161,9 +174,10 @@ public final class LeaseFileTailer {
     return guard;
   }
 
-  /** Returns the finding about a row that could not be fed, if there is one. Thread-safe. */
+  /** Returns the findings about a row that could not be fed, and a kept import. Thread-safe. */
   public List<Finding> findings() {
-    return failedRows.findings();
+    Stream<Finding> imports = watcher.isImportKept() ? Stream.of(IMPORT_KEPT) : Stream.empty();
+    return Stream.concat(failedRows.findings().stream(), imports).toList();
   }
 
   /**
@@ -183,7 +197,7 @@ public final class LeaseFileTailer {
     } catch (ApiException e) {
       if (reportWarnings.admits()) {
         LOG.warn(
-            "event=row_warning {}; the nodes do not warn about the row that could not be fed until"
+            "event=row_warning {}; the nodes do not warn about an unreadable row or a kept import until"
                 + " a retry succeeds",
             e.getMessage());
       }

@@ -145,6 +145,13 @@ public final class FeederActivity {
     return connections(source, feeder).filter(FeederConnection::getWaiting).toList();
   }
 
+  /** Returns true if a guest has a session, or still asks for its owner's name between two. */
+  boolean isGuestRunning(Source source, Feeder guest) {
+    return connection(source, guest).isPresent()
+        || connections.getOrDefault(source.getName(), List.of()).stream()
+            .anyMatch(each -> each.getWaiting() && each.getGuestName().equals(guest.getName()));
+  }
+
   private Stream<FeederConnection> connections(Source source, Feeder feeder) {
     return connections.getOrDefault(source.getName(), List.of()).stream()
         .filter(each -> each.getFeeder().equals(feeder.getName()));

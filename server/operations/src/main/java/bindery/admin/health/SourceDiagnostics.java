@@ -5,6 +5,7 @@ import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
+import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.peer.v1.MissedRenewals;
@@ -144,6 +145,7 @@ public final class SourceDiagnostics {
     String name = source.getName();
     for (Feeder feeder : source.getFeedersList()) {
       checkDuplicates(source, feeder);
+      checkStoppedGuest(source, feeder);
       activity.connection(source, feeder).ifPresent(this::checkCertificate);
       for (FeederFinding finding : feeder.getFindingsList()) {
         warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
@@ -217,19 +219,68 @@ public final class SourceDiagnostics {
             .distinct()
             .limit(EXAMPLES_MAX)
             .collect(Collectors.joining(", and "));
-    if (!waiting.isEmpty()) {
-      warnings.add(
-          SourceWarning.of(
-              SourceWarning.Kind.DUPLICATE_FEEDER,
-              List.of(source.getName()),
-              feeder.getName(),
-              "has more than one feeder named " + feeder.getName(),
-              running
-                      .map(each -> "the one at " + locate(each) + " is feeding")
-                      .orElse("the one that was feeding is not connected")
-                  + ", and "
-                  + waiting));
+    if (waiting.isEmpty()) {
+      return;
     }
+    SourceWarning warning =
+        SourceWarning.of(
+            SourceWarning.Kind.DUPLICATE_FEEDER,
+            List.of(source.getName()),
+            feeder.getName(),
+            "has more than one feeder named " + feeder.getName(),
+            running
+                    .map(each -> "the one at " + locate(each) + " is feeding")
+                    .orElse("the one that was feeding is not connected")
+                + ", and "
+                + waiting);
+    warnings.add(
+        activity.waiting(source, feeder).stream()
+            .map(FeederConnection::getGuestName)
+            .filter(guest -> !guest.isEmpty())
+            .findFirst()
+            .map(warning::withRemovalOfGuest)
+            .orElse(warning));
+  }
+
+  // A guest that has served no client of the owner is a test copy or an idle spare.
+  private void checkStoppedGuest(Source source, Feeder feeder) {
+    String name = feeder.getName();
+    String problem;
+    String evidence;
+    if (Guests.isFormerOwner(feeder)) {
+      String address = feeder.getGuest().getFormerAddress();
+      problem =
+          "gets no updates from the former host of its feeder " + feeder.getGuest().getOwner();
+      evidence =
+          "another host took the name at %s, and has granted no lease on %s since. If the DHCP server %s still serves clients, their leases are missing"
+              .formatted(
+                  Instant.ofEpochSecond(feeder.getGuest().getSince()),
+                  describeLinks(feeder.getGuest().getUnservedLinksList()),
+                  address.isEmpty() ? "of the former host" : "at " + address);
+    } else if (Guests.mayServeClients(feeder) && !activity.isGuestRunning(source, feeder)) {
+      problem = "gets no updates from its guest " + name;
+      evidence =
+          "the guest's DHCP server has served clients of the source. If it still does, their leases are missing"
+              + describeHosts(source, Stream.of(feeder));
+    } else {
+      return;
+    }
+    warnings.add(
+        SourceWarning.of(
+            SourceWarning.Kind.STOPPED_GUEST, List.of(source.getName()), name, problem, evidence));
+  }
+
+  private String describeLinks(List<Integer> ids) {
+    String examples =
+        view.topology().links().stream()
+            .filter(link -> ids.contains(link.getId()))
+            .limit(EXAMPLES_MAX)
+            .map(Link::getName)
+            .collect(Collectors.joining(", "));
+    return Plural.of(ids.size(), "link")
+        + (examples.isEmpty()
+            ? ""
+            : " (" + examples + (ids.size() > EXAMPLES_MAX ? ", ...)" : ")"));
   }
 
   private void checkCertificate(FeederConnection connection) {

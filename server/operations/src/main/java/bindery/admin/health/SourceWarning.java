@@ -139,9 +139,13 @@ public record SourceWarning(
         Missing.LEASES,
         "To make the guest or waiting feeder the owner, stop the other feeder, and reload the remaining one"
             + " (systemctl reload). If the guest or waiting feeder is on a copied host, stop that"
-            + " feeder instead. After you have stopped a guest, run"
-            + " bindery source remove-feeder {source} GUEST with the guest's name, and reload the"
-            + " owner"),
+            + " feeder instead"),
+    /** The feeder of a second host is not running, although its server may serve clients. */
+    STOPPED_GUEST(
+        "stopped-guest",
+        Missing.LEASES,
+        "If that DHCP server is in use, start its feeder. Otherwise run bindery source"
+            + " remove-feeder {source} {feeder}, which removes no lease"),
     /** The certificate of a long-running feeder expires soon. */
     CERTIFICATE(
         "certificate",
@@ -193,6 +197,14 @@ public record SourceWarning(
         summary + ": " + evidence,
         remedy,
         kind.missing == Missing.LEASES);
+  }
+
+  /** Returns this warning with the command that removes a guest at the end of its remedy. */
+  SourceWarning withRemovalOfGuest(String guest) {
+    String longer =
+        "%s. After you have stopped the guest, run bindery source remove-feeder %s %s, and reload the owner"
+            .formatted(remedy, sources.get(0), guest);
+    return new SourceWarning(kind, sources, subject, summary, cause, longer, hidesLeases);
   }
 
   static SourceWarning ofFinding(String source, String feeder, FeederFinding finding) {

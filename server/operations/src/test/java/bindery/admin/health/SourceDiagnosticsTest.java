@@ -140,9 +140,9 @@ final class SourceDiagnosticsTest {
     SourceWarning warning =
         SourceWarning.of(SourceWarning.Kind.DUPLICATE_FEEDER, List.of("kea"), "f", "", "");
 
-    assertThat(warning.remedy())
+    assertThat(warning.withRemovalOfGuest("f.guest-1").remedy())
         .contains("If the guest or waiting feeder is on a copied host, stop that feeder instead")
-        .contains("bindery source remove-feeder kea GUEST");
+        .contains("bindery source remove-feeder kea f.guest-1");
   }
 
   @Test

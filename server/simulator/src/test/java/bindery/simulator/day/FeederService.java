@@ -95,7 +95,12 @@ final class FeederService {
     Program program = site.loop().newProgram("the feeder on host " + host.name(), host.clock());
     NodeChannel channel = new NodeChannel(site.node(), program, host.name(), cutOff::isActive);
     FeederEnvironment environment =
-        new FeederEnvironment(program, host.variables(), path -> installation(), site::nextRandom);
+        new FeederEnvironment(
+            program,
+            host.variables(),
+            path -> installation(),
+            host.name().hashCode(),
+            site::nextRandom);
     // The queue takes one update from every customer, but not three.
     int queuedMax = 2 * site.day().customers();
     Feeder feeder =

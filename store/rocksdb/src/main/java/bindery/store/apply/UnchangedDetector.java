@@ -90,8 +90,8 @@ public final class UnchangedDetector {
 
   /**
    * Returns a detector for a snapshot that the caller holds. Returns empty if the cluster level has
-   * no marks, the snapshot lacks the session, the source is new, or a job is moving or removing
-   * leases.
+   * no marks, the snapshot lacks the session, the source is new, a guest's times need a conversion,
+   * or a job is moving or removing leases.
    */
   public static Optional<UnchangedDetector> open(
       RowReader reader, ClusterTime time, String sourceName, String feederName, long session) {
@@ -101,6 +101,7 @@ public final class UnchangedDetector {
         || !rules.storesMarks()
         || !feeder.hasSession(session)
         || feeder.source().isNew()
+        || (feeder.hasGuestClock() && feeder.guestClockAhead() != 0)
         || new PendingJobs(reader).find(job -> interferes(job, feeder.source())).isPresent()) {
       return Optional.empty();
     }

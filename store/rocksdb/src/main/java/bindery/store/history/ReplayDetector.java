@@ -77,7 +77,7 @@ final class ReplayDetector {
 
   /** Returns the time of the oldest record that can show a period to be a replay. */
   static long needsRecordsFrom(Period period) {
-    return period.since() - SAME_SECOND_SLACK;
+    return period.firstSeen() - SAME_SECOND_SLACK;
   }
 
   /** Returns an estimate of the memory that the detector uses. */
@@ -121,6 +121,9 @@ final class ReplayDetector {
    * @param isRecordedInGap whether its source had a gap when it was recorded, as during a resync
    */
   Verdict judgeEnded(Period period, BooleanSupplier isRecordedInGap) {
+    if (isRevived(period)) {
+      return new Verdict(true, period.since());
+    }
     End first = firstEnd(period);
     if (first == null) {
       return Verdict.GENUINE;
@@ -149,10 +152,25 @@ final class ReplayDetector {
    * @param isReplaying true if a feeder is replaying a journal, which may still end the lease
    */
   Verdict judgeStored(Period period, boolean isReplaying) {
+    if (isRevived(period)) {
+      return new Verdict(true, period.since());
+    }
     End first = firstEnd(period);
     return first == null || (!isReplaying && mayBeSecondGrant(period, first))
         ? Verdict.GENUINE
         : new Verdict(true, first.latest + 1);
+  }
+
+  // Returns true if a server's older file has restored the lease after its end, and its client has
+  // not been seen since. Below level 11, the lease is not marked as disputed. It is stored with a
+  // CLT up to one second above that of the end.
+  private boolean isRevived(Period period) {
+    Duid client = period.binding().client();
+    Map.Entry<Key, End> next = ends.ceilingEntry(new Key(client, period.cltt() - 1, 0));
+    return period.cltt() + SAME_SECOND_SLACK < period.since()
+        && next != null
+        && next.getKey().client().equals(client)
+        && next.getValue().latest <= period.since();
   }
 
   /** Returns the first reported end of the period's last grant, or else of a renewal of it. */

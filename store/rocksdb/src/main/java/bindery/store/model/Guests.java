@@ -1,6 +1,7 @@
 package bindery.store.model;
 
 import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederClock;
 import bindery.log.v1.FeederOrBuilder;
 import bindery.log.v1.Guest;
 import bindery.log.v1.GuestOrBuilder;
@@ -22,7 +23,10 @@ import java.util.zip.CRC32;
  */
 public final class Guests {
   // Above the number that a takeover needs, and small, because each entry rewrites the row.
-  private static final int CLIENTS_MAX = 32;
+  public static final int CLIENTS_MAX = 32;
+
+  // Leaves room for the longest suffix in a name of 64 characters.
+  private static final int OWNER_CHARACTERS_MAX = 49;
 
   // A refused change was a test if none of the owner's clients appears within this time.
   private static final long TEST_SECONDS = 3_600;
@@ -62,6 +66,64 @@ public final class Guests {
         : 0;
   }
 
+  /**
+   * Returns true if the guest has served a client that had a lease from another feeder, and has not
+   * been replaced.
+   */
+  public static boolean hasServedClients(FeederOrBuilder feeder) {
+    GuestOrBuilder guest = feeder.getGuestOrBuilder();
+    return guest.getKnownClientsCount() > 0 && !guest.getIsReplaced();
+  }
+
+  /** Returns true unless the guest's server is an idle spare or a test copy, as far as is known. */
+  public static boolean mayServeClients(FeederOrBuilder feeder) {
+    return hasServedClients(feeder) || feeder.getGuestOrBuilder().getUnservedLinksCount() > 0;
+  }
+
+  /** Returns true if the guest is no feeder, but stands for the host that has lost the name. */
+  public static boolean isFormerOwner(FeederOrBuilder feeder) {
+    return feeder.getGuestOrBuilder().getUnservedLinksCount() > 0 && feeder.getEpoch() == 0;
+  }
+
+  /** Returns the name of a guest of this owner. The suffix has at most 14 characters. */
+  public static String name(String owner, String suffix) {
+    return owner.substring(0, Math.min(owner.length(), OWNER_CHARACTERS_MAX)) + "." + suffix;
+  }
+
+  /**
+   * Notes that the guest's host has lost the name.
+   *
+   * @param since the time of the takeover, in seconds since 1970
+   * @param links the ids of the links on which it may still serve clients
+   * @param address empty once the host has a feeder again
+   */
+  public static void onNameLost(
+      Guest.Builder guest, long since, List<Integer> links, String address) {
+    guest.clearUnservedLinks().addAllUnservedLinks(links).setFormerAddress(address);
+    onInterrupted(guest, since);
+  }
+
+  /** Notes that a live feeder's server serves the clients of a link. */
+  public static void onLinkServed(Guest.Builder guest, int link) {
+    List<Integer> others = guest.getUnservedLinksList().stream().filter(id -> id != link).toList();
+    guest.clearUnservedLinks().addAllUnservedLinks(others);
+  }
+
+  /** Notes that the server's changes have not arrived since this time, in seconds since 1970. */
+  public static void onInterrupted(Guest.Builder guest, long since) {
+    long earlier = guest.getUnfedSince();
+    guest.setUnfedSince(earlier == 0 ? since : Math.min(earlier, since));
+  }
+
+  /** Returns the guest's clock for {@link ServerClock} to change, and creates it if necessary. */
+  public static FeederClock.Builder clockOf(Guest.Builder guest) {
+    return guest.getClockBuilder();
+  }
+
+  public static void onCaughtUp(Guest.Builder guest) {
+    guest.clearUnfedSince();
+  }
+
   public static void onArrived(Guest.Builder guest, String owner, ClusterTime time) {
     guest.setOwner(owner).setSince(time.unixSeconds());
   }
@@ -84,9 +146,8 @@ public final class Guests {
       int writer,
       boolean isCopy,
       ClusterTime time) {
-    CRC32 checksum = new CRC32();
-    checksum.update(client.octets().toArray());
-    int hash = (int) checksum.getValue();
+    int hash = hashOf(client);
+    guest.clearIsReplaced();
     // The first renewal makes the lease the guest's. Later ones must still count, because the owner
     // may grant again after the last client has moved.
     if (!guest.getKnownClientsList().contains(hash)) {
@@ -104,6 +165,33 @@ public final class Guests {
               grants == guest.getOwnerGrants() ? guest.getMovedClientsList() : List.of(), hash);
       guest.setOwnerGrants(grants).clearMovedClients().addAllMovedClients(moved);
     }
+  }
+
+  /** Returns true if the guest has recently served this client, and has not been replaced. */
+  public static boolean hasServed(FeederOrBuilder feeder, Duid client) {
+    return hasServedClients(feeder)
+        && feeder.getGuestOrBuilder().getKnownClientsList().contains(hashOf(client));
+  }
+
+  /** Notes that another feeder speaks for the guest's server. */
+  public static void onReplaced(Guest.Builder guest) {
+    guest.setIsReplaced(true);
+  }
+
+  /** Gives a guest the clients of the one that it has replaced. */
+  public static void inheritClients(Guest.Builder guest, GuestOrBuilder replaced) {
+    List<Integer> known =
+        Stream.concat(guest.getKnownClientsList().stream(), replaced.getKnownClientsList().stream())
+            .distinct()
+            .limit(CLIENTS_MAX)
+            .toList();
+    guest.clearKnownClients().addAllKnownClients(known).clearIsReplaced();
+  }
+
+  private static int hashOf(Duid client) {
+    CRC32 checksum = new CRC32();
+    checksum.update(client.octets().toArray());
+    return (int) checksum.getValue();
   }
 
   /** Notes that a guest's server has ended or reassigned a lease that the cluster keeps. */
@@ -125,7 +213,8 @@ public final class Guests {
         .toList();
   }
 
-  private static long grantsOf(SourceOrBuilder source, String feeder) {
+  /** Returns the count of grants of the feeder with this name; 0 if the source has none. */
+  public static long grantsOf(SourceOrBuilder source, String feeder) {
     return source.getFeedersOrBuilderList().stream()
         .filter(each -> each.getName().equals(feeder))
         .mapToLong(FeederOrBuilder::getGrants)

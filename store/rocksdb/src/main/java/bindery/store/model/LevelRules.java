@@ -464,4 +464,37 @@ public record LevelRules(long level, EntryLimits limits) {
   public boolean distrustsOldRowsOfSlowClocks() {
     return level >= 10;
   }
+
+  // Level 11.
+
+  /** The store records each guest's clock, and converts the guest's times to its owner's clock. */
+  public boolean convertsGuestTimes() {
+    return level >= 11;
+  }
+
+  /**
+   * A lease is disputed whenever a server and the cluster disagree about its end or its holder.
+   * Otherwise a takeover makes the whole source unknown from the guest's first refused change.
+   */
+  public boolean disputesEachLease() {
+    return level >= 11;
+  }
+
+  /** While a source has two hosts, an old row does not undo a recorded Release. */
+  public boolean protectsUnseenReleases() {
+    return level >= 11;
+  }
+
+  /** An approved sweep keeps the leases on hold that their server has in an older version. */
+  public boolean sparesOlderVersions() {
+    return level >= 11;
+  }
+
+  /**
+   * The store records the host of each feeder, and the host that has lost a name. A hold follows
+   * whenever a host that has served clients leaves the source.
+   */
+  public boolean tracksHosts() {
+    return level >= 11;
+  }
 }

@@ -34,6 +34,7 @@ import java.util.OptionalLong;
  *                                                      ; 02: since differs from clt (level 4)
  *                                                      ; 04: the line is assumed (level 6)
  *                                                      ; 08: its end is disputed (level 10)
+ *                                                      ; 10: its server's is older (level 11)
  *               iaid(4) granted(signed) clt(signed)    ; each as the binding's CLT minus the value
  *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)
@@ -55,6 +56,7 @@ public final class BindingCodec {
   private static final int HAS_SINCE = 0x02;
   private static final int LINE_ASSUMED = 0x04;
   private static final int END_DISPUTED = 0x08;
+  private static final int OLDER_AT_SERVER = 0x10;
   private static final int HINT_NAME = 0x01;
   private static final int HINT_SUBNET = 0x02;
   private static final int HINT_LINK_ADDRESS = 0x04;
@@ -110,7 +112,8 @@ public final class BindingCodec {
             (sameHint ? SAME_HINT : 0)
                 | (hasSince ? HAS_SINCE : 0)
                 | (lease.isLineAssumed() ? LINE_ASSUMED : 0)
-                | (lease.isEndDisputed() ? END_DISPUTED : 0))
+                | (lease.isEndDisputed() ? END_DISPUTED : 0)
+                | (lease.isOlderAtServer() ? OLDER_AT_SERVER : 0))
         .u32(lease.iaid())
         .zigzag(cltt - lease.granted())
         .zigzag(cltt - lease.cltt());
@@ -244,7 +247,8 @@ public final class BindingCodec {
                   inner,
                   LeaseDescription.read(in))
               .withLineAssumed((flags & LINE_ASSUMED) != 0)
-              .withEndDisputed((flags & END_DISPUTED) != 0));
+              .withEndDisputed((flags & END_DISPUTED) != 0)
+              .withOlderAtServer((flags & OLDER_AT_SERVER) != 0));
     }
     option.expectEnd();
   }

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,6 +75,23 @@ public record DecodedExchange(
       boolean isRegistered,
       long endedAt,
       OptionalLong expectedVersion) {
+    private DecodedLease withTimes(LongUnaryOperator convert) {
+      return new DecodedLease(
+          operation,
+          key,
+          iaid,
+          preferred,
+          valid,
+          Math.max(0, convert.applyAsLong(granted)),
+          options,
+          reason,
+          isReasonAssumed,
+          description,
+          isRegistered,
+          endedAt == 0 ? 0 : Math.max(0, convert.applyAsLong(endedAt)),
+          expectedVersion);
+    }
+
     public boolean isDecline() {
       return operation == Lease.Operation.END && reason == Lease.EndReason.DECLINED;
     }
@@ -214,6 +232,29 @@ public record DecodedExchange(
 
   private static Bytes bytes(ByteString value) {
     return value.isEmpty() ? Bytes.EMPTY : Bytes.wrap(value.toByteArray());
+  }
+
+  /** Returns a copy with another CLT, and with converted times of its leases. None is negative. */
+  public DecodedExchange withTimes(LongUnaryOperator convert, long newCltt) {
+    return new DecodedExchange(
+        client,
+        Math.max(0, newCltt),
+        linkName,
+        hasSubnet,
+        subnet,
+        linkAddress,
+        relayed,
+        relayData,
+        relayIds,
+        remoteIds,
+        options,
+        hardwareAddress,
+        copy,
+        relaysUnknown,
+        hasOneLeasePerAddress,
+        isCurrent,
+        reportsConflicts,
+        leases.stream().map(lease -> lease.withTimes(convert)).toList());
   }
 
   public long attributeBytes() {

@@ -28,8 +28,10 @@ import java.util.List;
  *     cltt} below level 4
  * @param isLineAssumed true if no exchange since then had relay data, so that the binding's line is
  *     only the client's last known one; false below level 6
- * @param isEndDisputed true if one of two hosts has reported an end since the CLT, which the
- *     cluster has refused; false below level 10
+ * @param isEndDisputed true if a server and the cluster have disagreed about its end or its holder
+ *     since the CLT; false below level 10
+ * @param isOlderAtServer true if it is on hold although its server has reported it, in an older
+ *     version; false below level 11
  */
 public record LeaseRecord(
     LeaseKey key,
@@ -46,7 +48,8 @@ public record LeaseRecord(
     LeaseDescription description,
     long since,
     boolean isLineAssumed,
-    boolean isEndDisputed) {
+    boolean isEndDisputed,
+    boolean isOlderAtServer) {
   static final int OPTIONS_MAX = LeaseKey.OPTIONS_SIZE_MAX;
 
   /** An upper bound for the size of one source in a binding's row. */
@@ -94,6 +97,7 @@ public record LeaseRecord(
         options,
         description,
         times.since,
+        false,
         false,
         false);
   }
@@ -145,22 +149,37 @@ public record LeaseRecord(
     if (isEndDisputed) {
       out.u8(2);
     }
+    if (isOlderAtServer) {
+      out.u8(3);
+    }
   }
 
   public LeaseRecord withSources(List<LeaseSource> changed) {
-    return with(changed, since, isLineAssumed, isEndDisputed);
+    return with(changed, since, isLineAssumed, isEndDisputed, isOlderAtServer);
   }
 
   public LeaseRecord withSince(long start) {
-    return start == since ? this : with(sources, start, isLineAssumed, isEndDisputed);
+    return start == since
+        ? this
+        : with(sources, start, isLineAssumed, isEndDisputed, isOlderAtServer);
   }
 
   public LeaseRecord withLineAssumed(boolean isAssumed) {
-    return isAssumed == isLineAssumed ? this : with(sources, since, isAssumed, isEndDisputed);
+    return isAssumed == isLineAssumed
+        ? this
+        : with(sources, since, isAssumed, isEndDisputed, isOlderAtServer);
   }
 
   public LeaseRecord withEndDisputed(boolean isDisputed) {
-    return isDisputed == isEndDisputed ? this : with(sources, since, isLineAssumed, isDisputed);
+    return isDisputed == isEndDisputed
+        ? this
+        : with(sources, since, isLineAssumed, isDisputed, isOlderAtServer);
+  }
+
+  public LeaseRecord withOlderAtServer(boolean isOlder) {
+    return isOlder == isOlderAtServer
+        ? this
+        : with(sources, since, isLineAssumed, isEndDisputed, isOlder);
   }
 
   /** Moves the server's times. The start of the period is in cluster time already. */
@@ -183,7 +202,8 @@ public record LeaseRecord(
         description,
         since,
         isLineAssumed,
-        isEndDisputed);
+        isEndDisputed,
+        isOlderAtServer);
   }
 
   /**
@@ -202,11 +222,16 @@ public record LeaseRecord(
         && options.equals(other.options)
         && description.equals(other.description)
         && isLineAssumed == other.isLineAssumed
-        && isEndDisputed == other.isEndDisputed;
+        && isEndDisputed == other.isEndDisputed
+        && isOlderAtServer == other.isOlderAtServer;
   }
 
   private LeaseRecord with(
-      List<LeaseSource> newSources, long newSince, boolean isAssumed, boolean isDisputed) {
+      List<LeaseSource> newSources,
+      long newSince,
+      boolean isAssumed,
+      boolean isDisputed,
+      boolean isOlder) {
     return new LeaseRecord(
         key,
         iaid,
@@ -222,7 +247,8 @@ public record LeaseRecord(
         description,
         newSince,
         isAssumed,
-        isDisputed);
+        isDisputed,
+        isOlder);
   }
 
   public long maxEncodedSize() {

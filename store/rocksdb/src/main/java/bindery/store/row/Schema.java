@@ -78,7 +78,7 @@ package bindery.store.row;
  */
 public final class Schema {
   /** The highest cluster level whose rules and formats this program supports. */
-  public static final int LEVEL_SUPPORTED = 10;
+  public static final int LEVEL_SUPPORTED = 11;
 
   /** The newest format of rows in {@code binding} and {@code relay} that this program reads. */
   public static final int ROW_FORMAT_NEWEST = 1;

@@ -8,7 +8,6 @@ import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
 import bindery.store.model.LevelRules;
-import bindery.store.model.ServerClock;
 import bindery.store.model.SourceMode;
 
 /**
@@ -46,9 +45,9 @@ final class CoverageRecord {
     this.now = now;
   }
 
-  static FeederState stateOf(FeederOrBuilder feeder, LevelRules rules) {
+  /** Describes a feeder whose times are this many seconds ahead of cluster time. */
+  static FeederState stateOf(FeederOrBuilder feeder, long ahead, LevelRules rules) {
     FeederCoverage coverage = feeder.getCoverage();
-    long ahead = ServerClock.secondsAhead(feeder.getClockOrBuilder());
     return new FeederState(
         // Ignore the offset of a server that is far behind, because cluster time may be wrong.
         ahead < -CLOCK_BEHIND_SECONDS_MAX ? 0 : ahead,

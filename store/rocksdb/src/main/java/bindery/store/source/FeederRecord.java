@@ -3,8 +3,10 @@ package bindery.store.source;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Feeder;
+import bindery.log.v1.FeederClock;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.FeederOrBuilder;
+import bindery.log.v1.GuestOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.ResyncDifferences;
@@ -31,6 +33,7 @@ import java.util.List;
  * <pre>
  * from     event                                                   to
  * (new)    a session as the guest of another feeder                guest
+ * (new)    a change of host, for the former owner                  guest
  * (new)    any other session                                       import
  * import   a long-running session, a heartbeat or a confirmation   live
  * </pre>
@@ -59,9 +62,10 @@ import java.util.List;
  *       missing_since}, {@code findings}. Invariant: a feeder is live exactly if it has a coverage,
  *       and only then can it have {@code live_since}.
  *   <li><b>Clock:</b> {@code clock} ({@link ServerClock}).
- *   <li><b>Two hosts:</b> {@code grants}, {@code last_grant}, {@code takeover_generation}, and
- *       {@code guest} ({@link Guests}). Invariant: a guest has no clock, coverage, resync, gap or
- *       grant. {@code takeover_generation} is at most the source's next generation.
+ *   <li><b>Two hosts:</b> {@code grants}, {@code last_grant}, {@code takeover_generation}, {@code
+ *       host}, {@code former_guest_id}, and {@code guest} ({@link Guests}). Invariant: a guest has
+ *       no coverage, resync, gap or grant. Its clock is inside {@code guest}, because no read may
+ *       use it. {@code takeover_generation} is at most the source's next generation.
  * </ul>
  *
  * <p>A getter of a nested builder creates its message. So only events call one, and only if the
@@ -152,21 +156,40 @@ public final class FeederRecord {
    * @param index the log index, which numbers the session
    */
   void openSession(OpenSession request, long index, boolean asGuest) {
+    if (asGuest) {
+      openGuestSession(request.getGuestOf());
+    }
     markSeen();
     row.setSession(index);
-    if (asGuest && !isGuest()) {
-      Guests.onArrived(row.getGuestBuilder(), request.getGuestOf(), time);
-    }
     boolean isNewEpoch = request.getEpoch() > epoch();
     if (isNewEpoch) {
       startEpoch(request);
     }
     if (request.getLongRunning() && !asGuest) {
       source.expectContact();
+      if (rules.tracksHosts()) {
+        row.setHost(request.getHost());
+      }
       becomeLive();
       if (rules.recordsLiveSince() && row.getLiveSince() == 0) {
         row.setLiveSince(time.unixSeconds());
       }
+    }
+  }
+
+  private void openGuestSession(String owner) {
+    if (!isGuest()) {
+      Guests.onArrived(row.getGuestBuilder(), owner, time);
+    } else if (rules.tracksHosts()) {
+      Guests.onInterrupted(row.getGuestBuilder(), ClusterTime.ofLastItem(row).unixSeconds());
+    }
+    // This is most likely the former owner's feeder. If not, the doubt must stay all the same.
+    FeederRecord former = source.findFormerOwner(owner);
+    if (former != null) {
+      GuestOrBuilder doubt = former.row.getGuestOrBuilder();
+      Guests.onNameLost(
+          row.getGuestBuilder(), doubt.getUnfedSince(), doubt.getUnservedLinksList(), "");
+      source.removeFeeder(former);
     }
   }
 
@@ -177,10 +200,25 @@ public final class FeederRecord {
     }
     if (!isGuest() && rules.acceptsGuests()) {
       row.setAwaitsRepair(request.getAwaitsRepair());
-      if (request.getTakesOver()) {
-        source.takeOver(this, request.getFormerGuest());
+      if (request.getTakesOver() || isFromOtherHost(request)) {
+        source.takeOver(this, request);
       }
     }
+  }
+
+  /** Notes the host of the current session, which may have been opened below level 11. */
+  public void observeHost(long host) {
+    if (rules.tracksHosts() && isLive() && host != 0 && host != row.getHost()) {
+      row.setHost(host);
+    }
+  }
+
+  /** Returns false for a session from the same machine, or if either machine is unknown. */
+  boolean isFromOtherHost(OpenSession request) {
+    return request.getLongRunning()
+        && row.getHost() != 0
+        && request.getHost() != 0
+        && row.getHost() != request.getHost();
   }
 
   void endSession() {
@@ -218,7 +256,9 @@ public final class FeederRecord {
         source.generation(),
         id(),
         sequence,
-        rules.tracksCoverage() ? CoverageRecord.stateOf(row, rules) : FeederState.UNKNOWN);
+        rules.tracksCoverage()
+            ? CoverageRecord.stateOf(row, clockAhead(), rules)
+            : FeederState.UNKNOWN);
   }
 
   // Resyncs.
@@ -403,9 +443,56 @@ public final class FeederRecord {
     return time;
   }
 
-  /** Returns how many seconds the server's clock is ahead of cluster time. */
+  /**
+   * Returns how many seconds the server's clock is ahead of cluster time. For a guest whose times
+   * are converted, this is the clock that they are converted to.
+   */
   public long clockAhead() {
-    return ServerClock.secondsAhead(row.getClockOrBuilder());
+    return hasGuestClock()
+        ? convertedClockAhead()
+        : ServerClock.secondsAhead(row.getClockOrBuilder());
+  }
+
+  /** Returns true for a guest whose times are converted to its owner's clock. */
+  public boolean hasGuestClock() {
+    return row.getGuestOrBuilder().hasClock();
+  }
+
+  /** Returns how many seconds the conversion subtracts from a guest's times. */
+  public long guestClockAhead() {
+    return ownGuestClockAhead() - convertedClockAhead();
+  }
+
+  private long ownGuestClockAhead() {
+    return ServerClock.credibleSecondsAhead(row.getGuestOrBuilder().getClockOrBuilder());
+  }
+
+  // Answers read the stored times by the owner's offset. But the guest's times do not follow a slow
+  // owner into the past, or its leases would expire when that clock is corrected.
+  private long convertedClockAhead() {
+    FeederRecord owner = source.findFeeder(row.getGuestOrBuilder().getOwner());
+    long ownerAhead =
+        owner == null ? 0 : ServerClock.credibleSecondsAhead(owner.row.getClockOrBuilder());
+    return Math.max(ownerAhead, Math.min(0, ownGuestClockAhead()));
+  }
+
+  /** Records a guest's clock from a batch. The parameters are as for {@link #observeClock}. */
+  public void observeGuestClock(long clockMillis, long stampMillis) {
+    if (rules.convertsGuestTimes() && ServerClock.isUsable(clockMillis)) {
+      boolean isFirst = !hasGuestClock();
+      ServerClock.observe(guestClock(), isFirst, clockMillis, stampMillis, time, rules);
+    }
+  }
+
+  /** Notes the CLT of a guest's exchange, by its own clock, which may show that it is ahead. */
+  public void observeGuestClt(long cltt) {
+    if (hasGuestClock() && cltt > time.second()) {
+      ServerClock.observeCltAhead(guestClock(), cltt - time.second());
+    }
+  }
+
+  private FeederClock.Builder guestClock() {
+    return Guests.clockOf(row.getGuestBuilder());
   }
 
   /** Returns the time by the clock of the feeder's server, in seconds since 2000. */
@@ -485,28 +572,117 @@ public final class FeederRecord {
     return row.getAwaitsRepair();
   }
 
-  /** Notes that another host now uses this feeder's name. */
-  void changeHost() {
+  /**
+   * Notes that another host now uses this feeder's name.
+   *
+   * @param slowGuestId the id of the guest that this host was, if its clock was behind; otherwise 0
+   */
+  void changeHost(int slowGuestId) {
     // The other guests must not count the clients that they served before this takeover.
-    row.setGrants(row.getGrants() + 1).setTakeoverGeneration(source.generation() + 1);
+    row.setGrants(row.getGrants() + 1);
+    holdNextSweep();
+    if (rules.convertsGuestTimes()) {
+      row.setFormerGuestId(slowGuestId);
+    }
   }
 
-  /** Notes a live feeder's grant or renewal. The CLT is by its server's clock. */
-  public void countGrant(long cltt) {
+  /** Makes the next complete resync put on hold what it omits or has in an older version. */
+  void holdNextSweep() {
+    row.setTakeoverGeneration(source.generation() + 1);
+  }
+
+  /** Returns true from a takeover until the end of the next complete resync. */
+  public boolean isTakingOver() {
+    return takeoverGeneration() != 0;
+  }
+
+  /** Returns true if this feeder's host has taken the name from one with a faster clock. */
+  public boolean followsFasterHost() {
+    return row.getFormerGuestId() != 0;
+  }
+
+  /** Returns true if this feeder's host was the guest with this id, and its clock was behind. */
+  public boolean wasSlowGuest(int id) {
+    return id != 0 && row.getFormerGuestId() == id;
+  }
+
+  /** Makes this new record stand for the host that has lost the owner's name. */
+  void becomeFormerOwner(String owner, List<Integer> links, String address) {
+    markSeen();
+    Guests.onArrived(row.getGuestBuilder(), owner, time);
+    Guests.onNameLost(row.getGuestBuilder(), time.unixSeconds(), links, address);
+  }
+
+  /** Notes a live feeder's grant or renewal on a link. The CLT is by its server's clock. */
+  public void countGrant(long cltt, int link) {
     long granted = DhcpTime.toUnixSeconds(cltt) - clockAhead();
     row.setGrants(row.getGrants() + 1)
         .setLastGrant(Math.min(time.unixSeconds(), Math.max(row.getLastGrant(), granted)));
+    // The rows of a resync may come from a copy of the former owner's file. Any live feeder counts,
+    // because the standby of a pair grants nothing.
+    if (rules.tracksHosts() && !isResyncing() && source.hasGuests()) {
+      source.feeders().forEach(each -> each.onLinkServed(link));
+    }
+  }
+
+  private void onLinkServed(int link) {
+    if (row.getGuestOrBuilder().getUnservedLinksList().contains(link)) {
+      boolean hasFeeder = !Guests.isFormerOwner(row);
+      Guests.onLinkServed(row.getGuestBuilder(), link);
+      if (!hasFeeder && !Guests.isFormerOwner(row)) {
+        source.removeFeeder(this);
+      }
+    }
   }
 
   /** Notes the start or end of a guest's resync, which sweeps nothing. */
-  public void replayAsGuest(boolean isReplaying) {
-    Guests.onReplay(row.getGuestBuilder(), isReplaying);
+  public void resyncAsGuest(Item item) {
+    Guests.onReplay(row.getGuestBuilder(), item.getBeginSync().getReplaysJournal());
+    if (item.hasEndSync()) {
+      Guests.onCaughtUp(row.getGuestBuilder());
+    }
   }
 
   /** Notes that this guest has served a client with a stored lease; see {@link Guests#onServed}. */
   public void serveAsGuest(Duid client, int writer, boolean isCopy) {
     evidenceChanges++;
     Guests.onServed(source.view(), row.getGuestBuilder(), client, writer, isCopy, time);
+  }
+
+  /**
+   * Notes that this feeder has reported a client whose lease another feeder wrote. If that one is a
+   * guest that has served the client itself, both read the same server.
+   */
+  public void replaceGuest(int writer, Duid client) {
+    for (FeederRecord other : source.feeders()) {
+      if (other.id() == writer && writer != id() && Guests.hasServed(other.row, client)) {
+        evidenceChanges++;
+        Guests.onReplaced(other.row.getGuestBuilder());
+        if (isGuest()) {
+          Guests.inheritClients(row.getGuestBuilder(), other.row.getGuestOrBuilder());
+        }
+      }
+    }
+  }
+
+  /** Returns true unless this is a guest that seems to be an idle spare or a test copy. */
+  public boolean mayServeClients() {
+    return !isGuest() || Guests.mayServeClients(row);
+  }
+
+  /**
+   * Notes a change that a guest's resync has found. If its server made it while the guest was away,
+   * history may lack other changes of that time, because a resync has only the last of each lease.
+   *
+   * @param cltt in seconds since 2000, by the owner's clock
+   */
+  public void catchUpAsGuest(long cltt) {
+    long since = row.getGuestOrBuilder().getUnfedSince();
+    if (since != 0 && mayServeClients() && DhcpTime.toUnixSeconds(cltt) - clockAhead() >= since) {
+      evidenceChanges++;
+      gaps.addMissed(source.view(), Math.min(since, time.unixSeconds()));
+      Guests.onCaughtUp(row.getGuestBuilder());
+    }
   }
 
   /** Notes that this guest's server has ended or reassigned a lease that the cluster keeps. */

@@ -10,6 +10,7 @@ import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.ReportFindings;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.Guests;
 import bindery.store.model.LevelRules;
 import bindery.store.model.LinkRules.RefusedException;
 import bindery.store.rocks.MetaRowCodec;
@@ -86,6 +87,12 @@ public final class FeederSessions {
                   + ", which is lower than its current epoch "
                   + feeder.epoch(),
               feeder.epoch()));
+    }
+    if (Guests.isFormerOwner(feeder.view())) {
+      throw new RefusedException(
+          Refusal.Code.CONFLICT,
+          "the name %s stands for a former owner in source %s; use another name"
+              .formatted(request.getFeeder(), request.getSource()));
     }
     if (feeder.isGuest() != isGuest) {
       throw new RefusedException(
@@ -182,7 +189,7 @@ public final class FeederSessions {
           "no feeder named %s in source %s (see bindery source list)"
               .formatted(request.getFeeder(), request.getSource()));
     }
-    feeder.source().removeFeeder(feeder);
+    feeder.source().retireFeeder(feeder);
     sources.writeTo(batch);
   }
 

@@ -6,6 +6,7 @@ import static bindery.store.source.Completeness.PARTLY_FED;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.GuestOrBuilder;
+import bindery.log.v1.OpenSession;
 import bindery.log.v1.Source;
 import bindery.log.v1.SourceGap.Reason;
 import bindery.log.v1.SourceOrBuilder;
@@ -59,6 +60,8 @@ public final class SourceRecord {
   // A server made a change this long before its update was refused, at most, unless it has a
   // backlog.
   private static final long DELIVERY_SECONDS = 5;
+
+  private static final String FORMER_OWNER_SUFFIX = "former-owner";
 
   private final Source.Builder row;
   private final SourceTable table;
@@ -181,26 +184,74 @@ public final class SourceRecord {
   }
 
   /**
-   * Gives a feeder's name to another host, which may have been a guest. The former owner has
-   * confirmed history while the clients were already at that host, so the time since its last grant
-   * becomes unknown. So does the time since a change that the guest could not make.
+   * Removes a feeder at an operator's request. The owner's server may lack the leases that a guest
+   * has granted to real clients, so they go on hold at its next resync.
    */
-  void takeOver(FeederRecord feeder, String formerGuest) {
+  void retireFeeder(FeederRecord feeder) {
+    FeederRecord owner = findFeeder(feeder.view().getGuestOrBuilder().getOwner());
+    if (table.rules.tracksHosts() && owner != null && Guests.hasServedClients(feeder.view())) {
+      owner.holdNextSweep();
+    }
+    removeFeeder(feeder);
+  }
+
+  /** Gives a feeder's name to another host, which may have been a guest. */
+  void takeOver(FeederRecord feeder, OpenSession request) {
+    FeederRecord named = findFeeder(request.getFormerGuest());
+    FeederRecord guest = named != null && named.isGuest() ? named : null;
+    int slowGuestId = guest != null && guest.guestClockAhead() < 0 ? guest.id() : 0;
+    if (request.getTakesOver()) {
+      long unknownFrom = unknownSince(feeder, guest);
+      if (guest != null) {
+        removeFeeder(guest);
+      }
+      table.gaps.addMissed(row, unknownFrom);
+    }
+    feeder.changeHost(slowGuestId);
+    // A container that is replaced on its machine leaves no second server behind.
+    boolean isReplacement = request.getIsRequested() && !feeder.isFromOtherHost(request);
+    if (table.rules.tracksHosts() && !isReplacement) {
+      addFormerOwner(feeder.name(), request.getFormerAddress());
+    }
+  }
+
+  // The former owner has confirmed history while the clients were already at the other host, so the
+  // time since its last grant becomes unknown. So does the time since a change that level 10
+  // refused.
+  private long unknownSince(FeederRecord feeder, @Nullable FeederRecord formerGuest) {
     long now = table.time.unixSeconds();
     long lastGrant = feeder.view().getLastGrant();
     long unknownFrom = lastGrant == 0 ? now : lastGrant;
-    FeederRecord former = findFeeder(formerGuest);
-    if (former != null && former.isGuest()) {
-      GuestOrBuilder guest = former.view().getGuestOrBuilder();
+    if (formerGuest != null) {
+      GuestOrBuilder guest = formerGuest.view().getGuestOrBuilder();
       if (lastGrant == 0) { // earlier levels did not record it
         unknownFrom = guest.getSince();
       }
       long refused = Guests.firstRefusal(guest, now).orElse(Long.MAX_VALUE);
       unknownFrom = Math.min(unknownFrom, refused - DELIVERY_SECONDS);
-      removeFeeder(former);
     }
-    table.gaps.addMissed(row, Math.min(unknownFrom, now));
-    feeder.changeHost();
+    return Math.min(unknownFrom, now);
+  }
+
+  // The host's server may still serve clients. Its record keeps that doubt until the new owner has
+  // granted a lease on each link, the host's feeder returns as a guest, or an operator removes it.
+  private void addFormerOwner(String owner, String address) {
+    FeederRecord earlier = findFormerOwner(owner);
+    if (earlier != null) {
+      removeFeeder(earlier);
+    }
+    String name = Guests.name(owner, FORMER_OWNER_SUFFIX);
+    List<Integer> links = ServedLinks.of(table.reader, id());
+    if (!links.isEmpty()
+        && findFeeder(name) == null
+        && feeders.size() < table.rules.limits().feeders()) {
+      addFeeder(name).becomeFormerOwner(owner, links, address);
+    }
+  }
+
+  @Nullable FeederRecord findFormerOwner(String owner) {
+    FeederRecord former = findFeeder(Guests.name(owner, FORMER_OWNER_SUFFIX));
+    return former != null && Guests.isFormerOwner(former.view()) ? former : null;
   }
 
   // Contact.

@@ -26,7 +26,7 @@ public final class SourceTable {
   final ClusterTime time;
   final SourceGapLog gaps;
   private final Map<String, SourceRecord> loaded = new LinkedHashMap<>();
-  // The ids that this entry has assigned, or 0. An entry opens at most one session.
+  // The last ids that this entry has assigned, or 0. An entry adds at most one source.
   private long sourceId;
   private long feederId;
 
@@ -85,7 +85,7 @@ public final class SourceTable {
   }
 
   int assignFeederId() {
-    feederId = MetaRowCodec.readNumber(reader, MetaKey.FEEDER_ID) + 1;
+    feederId = Math.max(feederId, MetaRowCodec.readNumber(reader, MetaKey.FEEDER_ID)) + 1;
     return (int) feederId;
   }
 

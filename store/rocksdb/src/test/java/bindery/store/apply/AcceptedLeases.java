@@ -41,6 +41,7 @@ final class AcceptedLeases {
   private final Set<String> takenOver = new HashSet<>();
   private List<Job> jobsBefore = List.of();
   private long largestLead;
+  private boolean hasGuestClock;
   private long now;
 
   /** Holds the last accepted put of a lease. */
@@ -67,8 +68,12 @@ final class AcceptedLeases {
   void record(RandomLog.Entry entry, LevelRules rules) {
     Command command = entry.sent();
     now = entry.result().getClusterTimeMillis() / 1_000;
-    if (command.getOpenSession().getTakesOver()) {
+    if (command.getOpenSession().getTakesOver()
+        || (rules.tracksHosts() && command.getOpenSession().getHost() != 0)) {
       takenOver.add(command.getOpenSession().getSource());
+    } else if (rules.tracksHosts()
+        && command.getRemoveFeeder().getFeeder().equals(RandomLog.GUEST.feeder())) {
+      takenOver.add(command.getRemoveFeeder().getSource());
     } else if (command.hasRemoveSource()) {
       grants.values().forEach(grant -> grant.reports.remove(command.getRemoveSource().getSource()));
     } else if (command.hasAcceptSweep() && !entry.result().hasRefusal()) {
@@ -96,6 +101,7 @@ final class AcceptedLeases {
       }
       position++;
       if (feeder.equals(RandomLog.GUEST)) {
+        hasGuestClock |= rules.convertsGuestTimes() && group.getSourceClockMillis() != 0;
         checkGuest(item.getExchange(), result.getStaleLeasesList());
         recordExchange(feeder, item.getExchange(), result.getStaleLeasesList(), rules);
       } else if (item.hasBeginSync()) {
@@ -148,9 +154,11 @@ final class AcceptedLeases {
     assertThat(exchange.getClient())
         .as("the client for which a guest changed %s", live)
         .isEqualTo(grant.exchange.getClient());
-    assertThat(exchange.getCltt())
-        .as("the guest's CLT of %s", live)
-        .isGreaterThanOrEqualTo(grant.exchange.getCltt());
+    if (!hasGuestClock) { // otherwise the two times are by different clocks
+      assertThat(exchange.getCltt())
+          .as("the guest's CLT of %s", live)
+          .isGreaterThanOrEqualTo(grant.exchange.getCltt());
+    }
     if (update.getOperation() == Lease.Operation.END) {
       assertThat(update.getEndReason()).isIn(Lease.EndReason.RELEASED, Lease.EndReason.DECLINED);
       assertThat(update.getEndReasonAssumed()).isFalse();

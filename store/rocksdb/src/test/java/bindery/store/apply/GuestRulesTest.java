@@ -14,7 +14,6 @@ import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
-import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.model.LeaseKey;
@@ -160,13 +159,25 @@ final class GuestRulesTest {
     assertThat(hosts.granted(0)).isEqualTo(NOW);
     assertThat(hosts.store.jobs()).isEmpty();
 
-    hosts.store.apply(
-        Command.newBuilder()
-            .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("kea").setFeeder("guest")));
+    hosts.removeFeeder("guest");
     assertThat(hosts.served()).contains(4);
+    hosts.resync(owner, 0, 2);
+    assertThat(hosts.onHold()).as("the guest has served clients").isEqualTo(2);
+
+    hosts.acceptSweep();
     hosts.resync(owner, 0, 2);
     assertThat(hosts.served()).containsExactly(0, 2);
     assertThat(hosts.granted(0)).isEqualTo(GRANTED);
+  }
+
+  @Test
+  void testLeasesOfARemovedGuest_needNoApproval() {
+    guest.send(put(4, NOW));
+
+    hosts.removeFeeder("guest");
+    hosts.resync(owner, 0, 1, 2, 3);
+
+    assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
   }
 
   @Test
@@ -280,34 +291,6 @@ final class GuestRulesTest {
     owner.send(put(4, NOW + 1));
 
     assertThat(hosts.holds(TESTER, inner)).isFalse();
-  }
-
-  @Test
-  void refusedChange_isRemembered_unlessItWasATestLongBeforeTheMove() {
-    guest.send(at(TESTER, NOW).put(lease(0)));
-    long refused = ApplyFixture.START + NOW + 10;
-    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 60))
-        .hasValue(refused);
-    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
-        .isEmpty();
-
-    guest.send(put(1, NOW));
-
-    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
-        .hasValue(refused);
-  }
-
-  @Test
-  void deletionOfAnOlderGrant_countsAsARefusedChange_unlessItIsReplayed() {
-    ExchangeBuilder deletion = at(0, GRANTED - 50).end(lease(0), EndReason.REMOVED);
-    guest.send(BEGIN_REPLAY);
-    guest.send(deletion);
-    guest.send(END_SYNC);
-    assertThat(hosts.source().getFeeders(1).getGuest().getFirstRefusal()).isZero();
-
-    guest.send(deletion);
-
-    assertThat(hosts.source().getFeeders(1).getGuest().getFirstRefusal()).isPositive();
   }
 
   @Test

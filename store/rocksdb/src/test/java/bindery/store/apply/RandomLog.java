@@ -202,7 +202,10 @@ public final class RandomLog {
       open.setEpoch(feeder.getEpoch() + 1)
           .setTakesOver(dice.oneIn(2))
           .setFormerGuest(dice.pick(List.of("", GUEST.feeder())))
-          .setAwaitsRepair(dice.oneIn(3));
+          .setAwaitsRepair(dice.oneIn(3))
+          .setHost(dice.below(3))
+          .setIsRequested(dice.oneIn(2))
+          .setFormerAddress(dice.pick(List.of("", "192.0.2.1")));
     }
     return open;
   }
@@ -225,7 +228,8 @@ public final class RandomLog {
             .setSession(feeder.getSession() + (dice.oneIn(50) ? 1 : 0))
             .setFirstSequence(
                 Math.max(1, feeder.getLastSequence() + (dice.oneIn(15) ? dice.pick(-1, 0, 3) : 1)))
-            .setSourceClockMillis(reportsClocks && !dice.oneIn(8) ? 1_000 * clock : 0);
+            .setSourceClockMillis(reportsClocks && !dice.oneIn(8) ? 1_000 * clock : 0)
+            .setHost(hasTwoHosts ? dice.below(3) : 0);
     for (int count = 1 + dice.below(4); count > 0; count--) {
       group.addItems(item(clock, feeder.getSyncOpen()));
     }

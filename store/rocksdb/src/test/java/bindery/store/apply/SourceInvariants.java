@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
+import bindery.store.model.Guests;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -68,8 +69,10 @@ final class SourceInvariants {
                 || feeder.getSyncGeneration() != 0
                 || feeder.getMissingSince() != 0
                 || feeder.getGrants() != 0),
-        "a guest has no clock, coverage, resync, gap or grant",
+        "a guest gives its source no clock, and has no coverage, resync, gap or grant",
         feeder);
+    require(
+        feeder.getEpoch() != 0 || Guests.isFormerOwner(feeder), "a former owner has links", feeder);
   }
 
   private static void checkChange(Feeder before, Feeder after) {

@@ -53,7 +53,59 @@ final class TakeoverRulesTest {
     assertThat(hosts.granted(1)).isEqualTo(GRANTED);
     assertThat(hosts.onHold()).isEqualTo(3);
     hosts.acceptSweep();
-    assertThat(hosts.served()).containsExactly(0);
+    assertThat(hosts.served()).containsExactly(0, 1);
+    assertThat(hosts.granted(1)).isEqualTo(GRANTED);
+
+    spare.send(BEGIN_SYNC);
+    spare.send(put(1, GRANTED - 200));
+    assertThat(hosts.granted(1)).isEqualTo(GRANTED - 200);
+  }
+
+  @Test
+  void approvedHold_removesALeaseWhoseOlderVersionHasEnded() {
+    Feed spare = hosts.takeOver();
+    spare.send(BEGIN_SYNC);
+    spare.send(put(1, GRANTED - 200));
+    spare.send(at(1, GRANTED - 200).end(lease(1), EndReason.REMOVED));
+    spare.send(END_SYNC);
+    hosts.store.stepAll();
+
+    hosts.acceptSweep();
+
+    assertThat(hosts.served()).isEmpty();
+  }
+
+  @Test
+  void approvedHold_atLevel10_removesAnOlderVersionToo(@TempDir Path directory) {
+    try (TwoHosts old = new TwoHosts(directory, 10)) {
+      old.owner.send(put(1, NOW));
+      old.resync(old.takeOver(), 0, 1);
+
+      old.acceptSweep();
+
+      assertThat(old.served()).containsExactly(0);
+    }
+  }
+
+  @Test
+  void olderFile_undoesADeletion_butNoRelease() {
+    hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED));
+    hosts.owner.send(at(1, GRANTED).end(lease(1), EndReason.RELEASED).reasonAssumed());
+    hosts.store.setNow(NOW + 20);
+
+    hosts.resync(hosts.takeOver(), 0, 1, 2, 3);
+
+    assertThat(hosts.served()).containsExactly(1, 2, 3);
+  }
+
+  @Test
+  void olderFileOfASingleServer_undoesARelease() {
+    hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED));
+    hosts.store.setNow(NOW + 20);
+
+    hosts.resync(hosts.owner, 0, 1, 2, 3);
+
+    assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
   }
 
   @Test

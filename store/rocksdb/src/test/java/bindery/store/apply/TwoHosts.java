@@ -10,6 +10,7 @@ import bindery.log.v1.Alive;
 import bindery.log.v1.Command;
 import bindery.log.v1.Item;
 import bindery.log.v1.OpenSession;
+import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.Source;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
@@ -102,6 +103,12 @@ final class TwoHosts implements AutoCloseable {
         .filter(SweepHolds::isHold)
         .mapToLong(job -> job.getSweep().getGoing())
         .sum();
+  }
+
+  void removeFeeder(String name) {
+    store.apply(
+        Command.newBuilder()
+            .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("kea").setFeeder(name)));
   }
 
   void acceptSweep() {

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.OpenSession;
+import bindery.model.LeaseKey;
+import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
@@ -13,17 +15,23 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Tests the history of a lease that stays although one of two hosts has reported its end. The owner
- * grants the lease at time 10, and renews it at 20 until 500.
+ * Tests the history of a lease about which a server and the cluster disagree. The owner grants the
+ * lease at time 10, and renews it at 20 until 500.
  */
 final class DisputedEndTest extends TimelineTestBase {
+  private static final LeaseKey OTHER = StoreSamples.prefix("3fff:0:200::/56");
+
   private final ApplyFixture.Feed owner;
   private final ApplyFixture.Feed guest;
 
   enum Dispute {
     DELETION_AT_OWNER_AFTER_RENEWAL_AT_GUEST,
     DELETION_AT_GUEST_AFTER_RENEWAL_AT_GUEST,
-    RELEASE_AT_GUEST_THAT_LACKS_THE_RENEWAL
+    RELEASE_AT_GUEST_THAT_LACKS_THE_RENEWAL,
+    DELETION_AT_GUEST_THAT_SERVES_OTHER_CLIENTS,
+    DELETION_OF_AN_OLDER_GRANT_AT_OWNER,
+    GRANT_TO_ANOTHER_CLIENT_AT_GUEST,
+    RECLAIMED_RELEASE_IN_A_RESYNC_OF_GUEST
   }
 
   enum Outcome {
@@ -35,9 +43,7 @@ final class DisputedEndTest extends TimelineTestBase {
   DisputedEndTest(@TempDir Path directory) {
     super(new ApplyFixture(directory));
     owner = start();
-    guest =
-        cluster.feed(
-            OpenSession.newBuilder().setSource("kea").setFeeder("guest").setGuestOf("one"));
+    guest = reconnectGuest();
     send(owner, 10, renewal(10).item());
     send(owner, 20, renewal(20).item());
   }
@@ -56,13 +62,33 @@ final class DisputedEndTest extends TimelineTestBase {
   }
 
   private void play(Dispute dispute) {
-    if (dispute == Dispute.RELEASE_AT_GUEST_THAT_LACKS_THE_RENEWAL) {
-      send(guest, 100, at(10, X).end(P, EndReason.RELEASED).current().item());
-    } else {
-      send(guest, 30, renewal(30).item());
-      boolean isAtOwner = dispute == Dispute.DELETION_AT_OWNER_AFTER_RENEWAL_AT_GUEST;
-      send(isAtOwner ? owner : guest, 100, deletion(isAtOwner ? 20 : 30).item());
+    switch (dispute) {
+      case DELETION_AT_OWNER_AFTER_RENEWAL_AT_GUEST -> {
+        send(guest, 30, renewal(30).item());
+        send(owner, 100, deletion(20).item());
+      }
+      case DELETION_AT_GUEST_AFTER_RENEWAL_AT_GUEST -> {
+        send(guest, 30, renewal(30).item());
+        send(guest, 100, deletion(30).item());
+      }
+      case RELEASE_AT_GUEST_THAT_LACKS_THE_RENEWAL ->
+          send(guest, 100, at(10, X).end(P, EndReason.RELEASED).current().item());
+      case DELETION_AT_GUEST_THAT_SERVES_OTHER_CLIENTS -> {
+        moveAnotherClient();
+        send(guest, 100, deletion(20).item());
+      }
+      case DELETION_OF_AN_OLDER_GRANT_AT_OWNER -> send(owner, 100, endedAt(100, deletion(10)));
+      case GRANT_TO_ANOTHER_CLIENT_AT_GUEST -> send(guest, 100, at(100, Y).put(P).item());
+      case RECLAIMED_RELEASE_IN_A_RESYNC_OF_GUEST -> {
+        send(guest, 100, BEGIN_REPLAY);
+        send(guest, 100, at(20, X).end(P, EndReason.EXPIRED).reasonAssumed().current().item());
+      }
     }
+  }
+
+  private void moveAnotherClient() {
+    send(owner, 21, at(21, Y).put(OTHER).item());
+    send(guest, 22, at(22, Y).put(OTHER).item());
   }
 
   @ParameterizedTest
@@ -103,6 +129,51 @@ final class DisputedEndTest extends TimelineTestBase {
     confirm(owner, 110, 200);
 
     assertThat(isCertain(150)).isTrue();
+  }
+
+  @Test
+  void leaseThatAnOlderFileRestores_isUnknownUntilItsClientRenews() {
+    send(owner, 100, endedAt(100, deletion(20)));
+    confirm(owner, 0, 150);
+
+    send(owner, 200, BEGIN_REPLAY);
+    send(owner, 200, renewal(20).item());
+    send(owner, 200, ApplyFixture.END_SYNC);
+    var unused = cluster.stepAll();
+    confirm(owner, 200, 300);
+    assertThat(isCertain(250)).isFalse();
+
+    send(owner, 310, renewal(310).item());
+    confirm(owner, 200, 400);
+    assertThat(isCertain(250)).isFalse();
+    assertThat(isCertain(350)).isTrue();
+  }
+
+  @Test
+  void guestThatHasServedClientsWhileAway_makesThatTimeUnknown() {
+    moveAnotherClient();
+    confirm(owner, 0, 200);
+    assertThat(isCertain(150)).isTrue();
+
+    resync(reconnectGuest(), 200, at(160, Y).put(OTHER).copy());
+
+    assertThat(isCertain(150)).isFalse();
+    assertThat(isCertain(15)).isTrue();
+  }
+
+  @Test
+  void guestThatWasIdleWhileAway_causesNoDoubt() {
+    moveAnotherClient();
+    confirm(owner, 0, 200);
+
+    resync(reconnectGuest(), 200, at(22, Y).put(OTHER).copy(), renewal(20).copy());
+
+    assertThat(isCertain(150)).isTrue();
+  }
+
+  private ApplyFixture.Feed reconnectGuest() {
+    return cluster.feed(
+        OpenSession.newBuilder().setSource("kea").setFeeder("guest").setGuestOf("one"));
   }
 
   @Test

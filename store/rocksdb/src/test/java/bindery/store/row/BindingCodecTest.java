@@ -62,6 +62,7 @@ class BindingCodecTest {
             new LeaseDescription(-1, "\uffff".repeat(255)),
             Long.MAX_VALUE / 4,
             true,
+            true,
             true);
     BindingRecord binding = StoreSamples.binding(-1, StoreSamples.CLIENT, lease);
     int others = StoreSamples.row(StoreSamples.binding(-1, StoreSamples.CLIENT)).length;
@@ -112,6 +113,7 @@ class BindingCodecTest {
             Bytes.EMPTY,
             LeaseDescription.EMPTY,
             256,
+            false,
             false,
             false);
     BindingRecord binding = StoreSamples.binding(7, StoreSamples.CLIENT, lease);

@@ -31,6 +31,7 @@ final class LeaseHashTest {
           new LeaseDescription(5, "host"),
           90,
           false,
+          false,
           false);
 
   @Test

@@ -62,6 +62,7 @@ public final class RowSeeds {
         new LeaseDescription(0, "cpe"),
         end == Long.MAX_VALUE ? 500 : 1_000,
         false,
+        false,
         false);
   }
 

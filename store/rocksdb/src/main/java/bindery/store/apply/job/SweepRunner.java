@@ -13,6 +13,7 @@ import bindery.store.model.Guests;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreSettings;
+import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import bindery.store.source.PendingJobs;
@@ -31,7 +32,8 @@ import org.jspecify.annotations.Nullable;
  * <p>From level 9 on, a later sweep runs beside the source's hold and spares its leases. They still
  * count against the limit. If the later sweep exceeds it, that sweep becomes the hold for both.
  *
- * <p>No sweep counts or removes a live lease that a guest wrote.
+ * <p>No sweep counts or removes a live lease that a guest wrote. An approved sweep keeps a lease
+ * that its server has in an older version.
  */
 final class SweepRunner {
   private final RowReader reader;
@@ -211,13 +213,24 @@ final class SweepRunner {
             : scanLeases(
                 job,
                 lease -> !isMarked(sweep, lease),
-                (binding, lease) ->
-                    overlay.holds().isOnHold(source, lease)
-                        ? 0
-                        : remover.removeFrom(binding, lease));
+                (binding, lease) -> {
+                  if (overlay.holds().isOnHold(source, lease)) {
+                    return 0;
+                  }
+                  return sweep.getIsApproved() && lease.isOlderAtServer()
+                      ? keep(binding, lease)
+                      : remover.removeFrom(binding, lease);
+                });
     StepResult result = scan.saveOrFinish(jobs, job);
     updateSource(sweep, scan.changed() > 0);
     return result;
+  }
+
+  // The server's next resync replaces the lease with its own version.
+  private int keep(BindingRecord binding, LeaseRecord lease) {
+    overlay.history().onReported(lease);
+    overlay.put(binding, lease.withOlderAtServer(false), false);
+    return 1 + Overlay.estimateRows(binding);
   }
 
   /**

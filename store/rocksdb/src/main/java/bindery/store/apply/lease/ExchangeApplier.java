@@ -87,7 +87,7 @@ public final class ExchangeApplier {
   public ItemResult.@Nullable Builder apply(
       ExchangePrefetcher prefetcher, int item, ItemOrigin origin, FeederRecord sender) {
     try {
-      return apply(prefetcher.get(item, overlay), origin, sender);
+      return apply(GuestTimes.toOwnerClock(prefetcher.get(item, overlay), sender), origin, sender);
     } catch (RejectedItemException e) {
       return ItemResult.newBuilder()
           .setOutcome(ItemResult.Outcome.REJECTED)
@@ -148,10 +148,8 @@ public final class ExchangeApplier {
     ItemResult.Builder result =
         applyDecisions(exchange, decisions, origin, hint, resolver, sizeCheck);
     if (result != null && rules.acceptsGuests()) {
-      DisputedEnds disputedEnds = new DisputedEnds(exchange, sender, overlay);
-      for (LeaseDecision decision : decisions) {
-        disputedEnds.record(decision);
-      }
+      decisions.forEach(new DisputedEnds(exchange, sender, overlay)::record);
+      decisions.forEach(arbiter.unseen()::recordOlderVersion);
     }
     return conflicts == null ? result : conflicts.addConflicts(result, marker);
   }
@@ -212,6 +210,7 @@ public final class ExchangeApplier {
 
     LeasePeriodTracker periods = new LeasePeriodTracker(overlay, origin.state(), exchange, now);
     AttributeUpdater attributes = new AttributeUpdater(overlay, links, exchange, periods, now);
+    DisputedEnds disputes = new DisputedEnds(exchange, resolver.sender(), overlay);
     for (int i = 0; i < decisions.size(); i++) {
       LeaseDecision decision = decisions.get(i);
       if (!decision.applies()) {
@@ -234,7 +233,8 @@ public final class ExchangeApplier {
       }
       switch (decision.update().operation()) {
         case PUT ->
-            clientBindings.add(applyPut(exchange, decision, origin, hint, periods, attributes));
+            clientBindings.add(
+                applyPut(exchange, decision, origin, hint, periods, attributes, disputes));
         case END -> {
           long supersededUntil =
               new SiblingLeaseFinder(overlay, exchange, resolver, sizeCheck)
@@ -315,7 +315,8 @@ public final class ExchangeApplier {
       ItemOrigin origin,
       LinkHint hint,
       LeasePeriodTracker periods,
-      AttributeUpdater attributes) {
+      AttributeUpdater attributes,
+      DisputedEnds disputes) {
     DecodedLease lease = decision.update();
     BindingRecord target = Objects.requireNonNull(decision.target());
     LinkHint mergedHint = hint;
@@ -336,7 +337,8 @@ public final class ExchangeApplier {
     times.since = exchange.cltt();
     LeaseRecord granted =
         LeaseRecord.fromUpdate(lease, times, mergedHint, origin, sources)
-            .withLineAssumed(isLineAssumed(exchange, decision, target));
+            .withLineAssumed(isLineAssumed(exchange, decision, target))
+            .withEndDisputed(disputes.isDisputedGrant(decision));
     if (!isNew
         && decision.verdict() != Verdict.OWNER_FIRST
         && isRepeated(decision.existing(), granted)) {

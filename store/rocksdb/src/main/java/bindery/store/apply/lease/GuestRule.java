@@ -43,9 +43,11 @@ record GuestRule(
     return isRenewal || !overlapsOtherClient(put.update().key());
   }
 
-  // Unlike other feeders, a guest wins neither a tie nor against a CLT in the future.
+  // Unlike other feeders, a guest wins no tie, and no old row wins against a CLT in the future.
   private boolean follows(int writer, long cltt) {
-    return writer == sender.id() || exchange.cltt() > cltt;
+    return writer == sender.id()
+        || exchange.cltt() > cltt
+        || (cltt > sender.serverTime() && GuestTimes.hasJustHappened(exchange, sender));
   }
 
   private boolean admitsEnd(LeaseCandidate end, LeaseRecord stored) {

@@ -34,6 +34,10 @@ record LeaseCandidate(
     return update.operation() == Operation.PUT;
   }
 
+  boolean isEnd() {
+    return update.operation() == Operation.END;
+  }
+
   boolean isHeldBy(@Nullable Duid client) {
     return binding != null && binding.client().equals(client);
   }

@@ -12,18 +12,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records what one exchange shows about which host serves the clients; see {@link Guests}. An
- * update that repeats a stored lease shows nothing. Call it before the exchange changes a row.
+ * update that repeats a stored lease shows no served client. Call it before the exchange changes a
+ * row.
  */
 record TakeoverEvidence(
     DecodedExchange exchange, FeederRecord sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   void record(LeaseDecision decision) {
     LeaseCandidate lease = decision.candidate();
+    recordReplacedGuest(lease);
     if (sender.isGuest()) {
       recordGuest(decision);
     } else if (sender.isLive() && decision.applies() && lease.isPut()) {
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
-        sender.countGrant(exchange.cltt());
+        sender.countGrant(exchange.cltt(), decision.link());
       }
       boolean isRenewal =
           stored != null && lease.isHeldBy(exchange.client()) && stored.isLive(exchange.cltt());
@@ -35,6 +37,23 @@ record TakeoverEvidence(
     }
   }
 
+  // A client that returns to the owner shows nothing about the guest's other clients.
+  private void recordReplacedGuest(LeaseCandidate lease) {
+    LeaseRecord stored = lease.existing();
+    Duid client = exchange.client();
+    if (overlay.rules().tracksHosts()
+        && stored != null
+        && client != null
+        && stored.feeder() != sender.id()
+        && lease.isPut()
+        && lease.isHeldBy(client)
+        && (sender.isGuest()
+            ? exchange.cltt() >= stored.cltt()
+            : sender.isLive() && exchange.cltt() == stored.cltt())) {
+      sender.replaceGuest(stored.feeder(), client);
+    }
+  }
+
   private void recordGuest(LeaseDecision decision) {
     Duid client = exchange.client();
     LeaseRecord earlier = client == null ? null : earlierLease(decision, client);
@@ -42,7 +61,13 @@ record TakeoverEvidence(
       sender.serveAsGuest(client, earlier.feeder(), exchange.copy());
     }
     LeaseRecord stored = decision.existing();
-    if (!decision.applies()
+    if (decision.applies()
+        && !GuestTimes.isLive(exchange, sender)
+        && (stored == null || exchange.cltt() > stored.cltt())) {
+      sender.catchUpAsGuest(exchange.cltt());
+    }
+    if (!overlay.rules().disputesEachLease()
+        && !decision.applies()
         && stored != null
         && stored.isLive(sender.time().second())
         && isChange(decision.candidate(), stored)) {

@@ -5,6 +5,7 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.history.RecordedReleases;
 import bindery.store.model.FeederState;
+import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
@@ -35,6 +36,9 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
         return true;
       }
     }
+    if (end != null && undoesRelease(lease, end)) {
+      return true;
+    }
     for (LeaseRecord stored : lease.rivals()) {
       if (isOlder(lease, stored)
           && (isFromGuest(stored) || (isOnHold(stored) && !restoresLostGrant(lease)))) {
@@ -42,6 +46,32 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
       }
     }
     return false;
+  }
+
+  /**
+   * Marks a protected lease whose server has the same client's live grant, so that an approved
+   * sweep keeps it. Call it after the exchange has been applied.
+   */
+  void recordOlderVersion(LeaseDecision lost) {
+    BindingRecord binding = lost.binding();
+    LeaseRecord stored = binding == null ? null : binding.leases().get(lost.update().key());
+    if (overlay.rules().sparesOlderVersions()
+        && lost.isOlderThanUnseen()
+        && binding != null
+        && stored != null
+        && isOnHold(stored)) {
+      // A later row of a journal can end the older version.
+      boolean isHeld =
+          lost.candidate().isHeldBy(exchange.client()) && isLiveGrant(lost.candidate());
+      if (isHeld != stored.isOlderAtServer()) {
+        overlay.put(binding, stored.withOlderAtServer(isHeld), false);
+      }
+    }
+  }
+
+  private boolean isLiveGrant(LeaseCandidate lease) {
+    return lease.isPut()
+        && DhcpTime.end(lease.update().granted(), lease.update().valid()) > sender.serverTime();
   }
 
   /**
@@ -63,10 +93,19 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
 
   private boolean isOlder(LeaseCandidate lease, LeaseRecord stored) {
     return (lease.isPut() ? lease.update().granted() : exchange.cltt()) < stored.granted()
-        && !isInFuture(stored.granted())
+        && (!isInFuture(stored.granted()) || isFromFasterHost(lease, stored))
         && overlay.clocks().mayBeInUse(stored, sender.time().second(), overlay.rules())
         // Kea reports a release with the CLT of the last grant that it knows.
         && !(lease.isReleaseBy(exchange.client()) && lease.update().endedAt() > stored.granted());
+  }
+
+  // The former owner's last grants are in the future only because its clock was ahead. The new
+  // owner's old rows and their expiry must not end them, but a client's own exchange may.
+  private boolean isFromFasterHost(LeaseCandidate lease, LeaseRecord stored) {
+    return sender.followsFasterHost()
+        && !sender.isFresh(exchange.cltt())
+        && !lease.isReleaseBy(exchange.client())
+        && isOnHold(stored);
   }
 
   // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
@@ -84,17 +123,35 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
   private boolean restoresLostGrant(LeaseCandidate put) {
     Duid client = exchange.client();
     long earliestEnd = exchange.cltt() - Math.max(0, sender.serverTime() - sender.time().second());
-    return put.isPut()
+    return isLiveGrant(put)
         && client != null
         && !put.isHeldBy(client)
-        && DhcpTime.end(put.update().granted(), put.update().valid()) > sender.serverTime()
         && !RecordedReleases.mayInclude(overlay.reader(), put.update().key(), client, earliestEnd);
   }
 
+  // Only a later exchange with the client can undo its own Release. A single server is followed
+  // even then, because an administrator may have added the lease again.
+  private boolean undoesRelease(LeaseCandidate put, Tombstone end) {
+    Duid client = exchange.client();
+    return overlay.rules().protectsUnseenReleases()
+        && sender.isTakingOver()
+        && put.isPut()
+        && client != null
+        && client.equals(end.client())
+        && exchange.cltt() <= end.cltt()
+        && end.end() > end.cltt() + CLOCK_ERROR_SECONDS
+        && !sender.isFresh(exchange.cltt())
+        && RecordedReleases.mayInclude(
+            overlay.reader(), put.update().key(), client, Math.min(exchange.cltt(), end.end()));
+  }
+
+  // A new owner has seen what it wrote as a guest, although the converted times may look later.
+  // The earlier rows of its journal are still older.
   private boolean isOnHold(LeaseRecord stored) {
     int source = sender.source().id();
     return overlay.holds().isOnHold(source, stored)
-        || overlay.holds().precedesTakeover(sender, stored);
+        || (overlay.holds().precedesTakeover(sender, stored)
+            && !(sender.wasSlowGuest(stored.feeder()) && sender.isLastRow(exchange)));
   }
 
   /**
