@@ -183,7 +183,7 @@ public final class FeederRecord {
     } else if (rules.tracksHosts()) {
       Guests.onInterrupted(row.getGuestBuilder(), ClusterTime.ofLastItem(row).unixSeconds());
     }
-    // This is most likely the former owner's feeder. If not, the doubt must stay all the same.
+    // This is most likely the former owner's feeder. If not, the doubt must stay anyway.
     FeederRecord former = source.findFormerOwner(owner);
     if (former != null) {
       GuestOrBuilder doubt = former.row.getGuestOrBuilder();
