@@ -47,17 +47,18 @@ final class KeaDocRun {
             DhcpLoadGenerator.start(
                 RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
       load.awaitExchanges(EXCHANGES);
-      load.stop();
       // A query before the first resync would be refused, which raises an alert.
       feeder.awaitLog("event=kea_reconciled");
-      int leases = judge.awaitNodesMatchKea();
-      feeder.requireAlive();
       RestartableProcess query = testbed.startProcess("query", shell(commands.get(1)));
       await().atMost(QUERY_TIMEOUT).until(() -> !query.isAlive());
       if (query.stop() != 0 || !query.log().contains("2001:db8:a:1:")) {
         throw new AssertionError("the query of the page does not answer: " + query.log());
       }
+      // Once the clients have stopped, their short leases soon raise no-renewals.
       monitor.assertNoWarnings();
+      load.stop();
+      int leases = judge.awaitNodesMatchKea();
+      feeder.requireAlive();
       System.out.println("leases=" + leases + " " + load.summary());
     }
   }

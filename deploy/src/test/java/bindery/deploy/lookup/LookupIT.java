@@ -146,10 +146,10 @@ final class LookupIT {
             List.of("--subscriber-id", "customer 4711"),
             List.of("--hostname", "pc7.example.net"))
         .forEach(
-            flag ->
-                assertThat(ask(3, "lease", "find", flag.get(0), flag.get(1)).out())
-                    .contains(ALICE)
-                    .doesNotContain(BOB));
+            flag -> {
+              CommandResult found = ask(3, "lease", "find", flag.get(0), flag.get(1));
+              assertThat(found.out()).as(found.err()).contains(ALICE).doesNotContain(BOB);
+            });
   }
 
   @Test
