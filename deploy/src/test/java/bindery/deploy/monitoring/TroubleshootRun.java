@@ -179,8 +179,13 @@ final class TroubleshootRun {
     Path directory = testbed.directory();
     Files.writeString(directory.resolve("bindery.journal"), node.log());
     Files.writeString(directory.resolve("bindery-kea-csv@kea1.journal"), feeder.log());
+    // A router's shell lacks the variable for the bindery command, which would cause a warning.
+    String environment =
+        step.commands().startsWith("bindery-routes ")
+            ? ""
+            : "export BINDERY_SERVER=" + node.apiAddress();
     String script =
-        "stty cols 200; cd %s; export BINDERY_SERVER=%s\n".formatted(directory, node.apiAddress())
+        "stty cols 200; cd %s; %s\n".formatted(directory, environment)
             + SERVICES
             + step.commands().replace("--server n1", "--server 127.0.0.1");
     try (Terminal terminal = new Terminal(testbed.program(), directory, script)) {
