@@ -53,6 +53,9 @@ final class DelegationTable {
 
   static final int CHANGES_MAX = 50_000;
 
+  // Servers report an exchange's age in whole seconds, from the time of the answer.
+  private static final int AGE_SLACK_SECONDS = 3;
+
   private final RoutePlan plan;
   private final RouteCalculator calculator;
   private final List<Duid> relayIds;
@@ -75,6 +78,8 @@ final class DelegationTable {
 
   // The last holders of the prefixes whose routes the remove limit may hold.
   private final Map<Ipv6Prefix, Long> formerHolders = new HashMap<>();
+
+  private final Map<Ipv6Prefix, Ambiguity> ambiguities = new HashMap<>();
 
   private Map<Target, Change> changes = new HashMap<>();
   private boolean isInRound;
@@ -119,6 +124,9 @@ final class DelegationTable {
       return holder != other.holder && !location.hasSamePath(other.location);
     }
   }
+
+  /** Notes that several ports could have had a client at the time of this exchange. */
+  private record Ambiguity(long exchangeTime, RouteCalculator.Skipped result) {}
 
   private record NextHop(Ipv6Address address, String device) {}
 
@@ -495,6 +503,7 @@ final class DelegationTable {
 
   private void clearStatus(Ipv6Prefix prefix) {
     checks.remove(prefix);
+    ambiguities.remove(prefix);
     skipped.remove(prefix);
     uncertain.remove(prefix);
     uncertainPorts.remove(prefix);
@@ -532,6 +541,25 @@ final class DelegationTable {
       return calculator.decide(prefix, claim.expiry(), undecided.evidence().nextHop(), choice);
     }
     checks.remove(prefix);
+    return unlessAmbiguous(prefix, claim, result);
+  }
+
+  // When the client's own port goes down, another one looks like the only choice. Only a later
+  // exchange shows that the client is on that one.
+  private RouteCalculator.Result unlessAmbiguous(
+      Ipv6Prefix prefix, Claim claim, RouteCalculator.Result result) {
+    if (result instanceof RouteCalculator.Skipped none && none.cause() == SkipCause.SEVERAL_PORTS) {
+      ambiguities.put(prefix, new Ambiguity(claim.exchangeTime(), none));
+      return result;
+    }
+    Ambiguity earlier = ambiguities.get(prefix);
+    if (earlier != null
+        && claim.location().lacksLinkAddress()
+        && claim.location().addresses().isEmpty()
+        && claim.exchangeTime() <= earlier.exchangeTime() + AGE_SLACK_SECONDS) {
+      return earlier.result();
+    }
+    ambiguities.remove(prefix);
     return result;
   }
 

@@ -135,7 +135,7 @@ final class InterfaceChooser {
     ports = ports.size() == 1 ? ports : portsOn(queriedLinks);
     if (ports.size() != 1) {
       return new None(
-          SkipCause.NO_LINK_ADDRESS,
+          ports.isEmpty() ? SkipCause.NO_LINK_ADDRESS : SkipCause.SEVERAL_PORTS,
           "the relay data has no link-address, and "
               + (ports.isEmpty()
                   ? "no interface of this host is on the client's link"

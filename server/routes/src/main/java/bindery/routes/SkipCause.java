@@ -15,6 +15,9 @@ enum SkipCause {
   NO_LINK_ADDRESS(
       "Make the access node send a link-address, or lease an address to the client. If all clients"
           + " are on one port, set BINDERY_INTERFACE."),
+  SEVERAL_PORTS(
+      "Make the access node send a link-address, or lease an address to the client. If all clients"
+          + " are on one port, set BINDERY_INTERFACE. Then restart the service."),
   NO_INTERFACE_ID(
       "Check that the port is up and has the link-address. If ports share that address, make the"
           + " relay program send an Interface-ID (dhcrelay -I), and make the client renew."),

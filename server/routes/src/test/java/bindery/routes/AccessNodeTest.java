@@ -61,6 +61,20 @@ final class AccessNodeTest {
   }
 
   @Test
+  void client_inTheAnswersOfTwoPorts_getsTheRemainingOneOnlyAfterAnExchange() {
+    relay.table.onAnswer(A, CLIENT, false);
+    relay.table.onAnswer(B, CLIENT, false);
+
+    relay.table.retain(Set.of(A));
+    relay.table.onAnswer(A, CLIENT, false);
+    assertThat(relay.routes()).isEmpty();
+
+    relay.now += 60;
+    relay.table.onAnswer(A, CLIENT, false);
+    assertThat(relay.routes()).containsExactly("3fff::/56 via fe80::1 dev eth1");
+  }
+
+  @Test
   void client_onANetworkOfTwoPorts_getsNoRoute() {
     relay = new RoutePipelineFixture(9, ETH1, port("eth2", 2, "2001:db8:a::2/64"));
     relay.table.onAnswer(A, CLIENT, false);
