@@ -3,6 +3,7 @@ package bindery.raft.ratis;
 import bindery.base.NetworkErrors;
 import bindery.model.FutureFailure;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -11,6 +12,7 @@ import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -23,7 +25,9 @@ import org.slf4j.LoggerFactory;
 public final class RatisTransferClient {
   private static final Logger LOG = LoggerFactory.getLogger(RatisTransferClient.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
-  private static final String TIMED_OUT = "TIMED_OUT"; // appears in Ratis's error message
+
+  // With these results Ratis has ended the transfer. They appear only in its error message.
+  private static final List<String> ENDED_RESULTS = List.of("TIMED_OUT", "DIFFERENT_LEADER");
 
   private final RatisServer ratis;
   private final ClientId client = ClientId.randomId();
@@ -37,25 +41,24 @@ public final class RatisTransferClient {
    * Transfers leadership. No entry is appended until the transfer ends.
    *
    * <p>When a request's timer fires, Ratis fails whichever request is running, even if the timer
-   * belongs to an earlier one. A request that times out early is therefore retried.
+   * belongs to an earlier one. A request that times out early is therefore retried. So is one whose
+   * successor loses the election to this node.
    *
    * @param timeout after this time the transfer fails and this node remains the leader
    * @return the new leader
    */
   public CompletableFuture<String> transferTo(String successor, Duration timeout) {
-    long startNanos = System.nanoTime();
+    long deadlineNanos = System.nanoTime() + timeout.toNanos();
     return submit(RaftPeerId.valueOf(successor), timeout)
         .thenApply(reply -> successor)
         .exceptionallyCompose(
             failure -> {
-              Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
-              if (remaining.toMillis() <= 0) {
+              if (remaining(deadlineNanos).toMillis() <= 0) {
                 return CompletableFuture.failedFuture(failure);
               }
               Throwable cause = FutureFailure.cause(failure);
-              if (cause instanceof NotLeaderException
-                  || String.valueOf(cause.getMessage()).contains(TIMED_OUT)) {
-                return retryOrAwait(successor, remaining, cause);
+              if (leavesNothingPending(cause)) {
+                return retryOrAwait(successor, deadlineNanos, cause);
               }
               // After any other failure Ratis considers the transfer pending and rejects all
               // writes, until it loses leadership.
@@ -64,22 +67,40 @@ public final class RatisTransferClient {
             });
   }
 
-  // The successor may already have been asked to start an election.
+  private static boolean leavesNothingPending(Throwable failure) {
+    return failure instanceof NotLeaderException
+        || failure instanceof LeaderNotReadyException
+        || ENDED_RESULTS.stream().anyMatch(String.valueOf(failure.getMessage())::contains);
+  }
+
+  // The successor may already have been asked to start an election. The first check waits too,
+  // because Ratis reports a result in the middle of a change of its role.
   private CompletableFuture<String> retryOrAwait(
-      String successor, Duration remaining, Throwable failure) {
-    if (ratis.isLeader()) {
-      return transferTo(successor, remaining);
-    }
-    if (ratis.leader().filter(successor::equals).isPresent()) {
-      return CompletableFuture.completedFuture(successor);
-    }
-    if (remaining.compareTo(POLL_INTERVAL) <= 0) {
-      return CompletableFuture.failedFuture(failure);
-    }
+      String successor, long deadlineNanos, Throwable failure) {
     Executor later =
         CompletableFuture.delayedExecutor(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-    return CompletableFuture.runAsync(() -> {}, later)
-        .thenCompose(done -> retryOrAwait(successor, remaining.minus(POLL_INTERVAL), failure));
+    return CompletableFuture.supplyAsync(ratis::leader, later)
+        .thenCompose(
+            leader -> {
+              if (leader.filter(successor::equals).isPresent()) {
+                return CompletableFuture.completedFuture(successor);
+              }
+              Duration remaining = remaining(deadlineNanos);
+              boolean hasOtherWon =
+                  leader
+                      .filter(name -> !name.equals(ratis.server().getId().toString()))
+                      .isPresent();
+              if (hasOtherWon || remaining.toMillis() <= 0) {
+                return CompletableFuture.failedFuture(failure);
+              }
+              return ratis.isLeader()
+                  ? transferTo(successor, remaining)
+                  : retryOrAwait(successor, deadlineNanos, failure);
+            });
+  }
+
+  private static Duration remaining(long deadlineNanos) {
+    return Duration.ofNanos(deadlineNanos - System.nanoTime());
   }
 
   private void stepDown(Duration timeout) {

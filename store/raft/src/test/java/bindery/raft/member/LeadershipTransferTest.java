@@ -59,26 +59,35 @@ class LeadershipTransferTest {
 
   @Test
   void transferTo_earlierRequestTimerFires_succeeds(@TempDir Path directory) throws Exception {
+    assertSucceedsAfter("TIMED_OUT", directory);
+  }
+
+  @Test
+  void transferTo_oldLeaderWinsElection_succeeds(@TempDir Path directory) throws Exception {
+    assertSucceedsAfter("DIFFERENT_LEADER", directory);
+  }
+
+  /** Ends a running transfer with a result of this type, as Ratis does. */
+  private static void assertSucceedsAfter(String resultType, Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
       RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
       String successor = cluster.follower();
-      // Simulates Ratis's timer firing for an earlier request that has already completed.
       Object transfer = transfer(leader);
-      Object timedOut = timedOut(transfer);
+      Object result = result(transfer, resultType);
       Method complete =
-          accessible(transfer.getClass().getDeclaredMethod("complete", timedOut.getClass()));
+          accessible(transfer.getClass().getDeclaredMethod("complete", result.getClass()));
       CompletableFuture<String> transferResult =
-          new RatisTransferClient(leader).transferTo(successor, TIMEOUT);
-      complete.invoke(transfer, timedOut);
+          new RatisTransferClient(leader).transferTo(successor, TestCluster.TIMEOUT);
+      complete.invoke(transfer, result);
       assertThat(transferResult).succeedsWithin(TestCluster.TIMEOUT).isEqualTo(successor);
     }
   }
 
-  private static Object timedOut(Object transfer) throws ReflectiveOperationException {
+  private static Object result(Object transfer, String name) throws ReflectiveOperationException {
     Class<?> result = Class.forName(transfer.getClass().getName() + "$Result");
     Class<?> type = Class.forName(result.getName() + "$Type");
     return accessible(result.getDeclaredConstructor(type, String.class))
-        .newInstance(accessible(type.getDeclaredField("TIMED_OUT")).get(null), "5s");
+        .newInstance(accessible(type.getDeclaredField(name)).get(null), "injected");
   }
 
   // A call to the successor that fails immediately leaves Ratis in this state. The window is
