@@ -74,12 +74,12 @@ final class KeaPairRun {
     try (WarningMonitor monitor = WarningMonitor.start(pair.testbed());
         DhcpLoadGenerator load = pair.startLoad(CLIENTS, MAX_PER_SECOND, seed)) {
       load.awaitExchanges(CLIENTS);
-      load.stop();
-      int leases = pair.judge().awaitNodesMatchKea();
+      // Once the clients have stopped, their short leases soon raise no-renewals.
       if (pair.isRecommendedSetup()) {
         monitor.assertNoWarnings();
       }
-      return leases;
+      load.stop();
+      return pair.judge().awaitNodesMatchKea();
     }
   }
 
