@@ -4,7 +4,9 @@ Each part starts new processes with default settings, so all JVMs are cold unles
 """
 import contextlib
 import functools
+import json
 import os
+import re
 import signal
 import sys
 import tempfile
@@ -18,6 +20,7 @@ import etcd
 import exchanges
 import kea
 import nodes
+import probe
 import storm
 
 CLIENTS_PER_SECOND = 1_000
@@ -43,6 +46,16 @@ def seconds_until(holds, what):
             sys.exit(f"Error: waited {WAIT_SECONDS_MAX} s for {what}")
         time.sleep(0.1)
     return round(time.monotonic() - begun, 1)
+
+
+def guide_threading(program):
+    """Returns the HA hook's `multi-threading` block from the guide of the program's own package."""
+    path = os.path.join(os.path.dirname(program), "..", "docs", "kea.md")
+    with open(path) as guide:
+        block = re.search(r'"multi-threading": (\{[^}]*"http-dedicated-listener"[^}]*\})', guide.read())
+    if not block:
+        sys.exit(f"Error: {path} has no multi-threading block with http-dedicated-listener (expected the guide of a package)")
+    return json.loads(block[1])
 
 
 def peer(name, port, role):
@@ -71,7 +84,7 @@ class Site:
         if peers:
             hooks.append(kea.hook("ha", **{"high-availability": [{
                 "this-server-name": peers[number]["name"], "mode": "passive-backup", "peers": peers,
-                "multi-threading": {"enable-multi-threading": True, "http-dedicated-listener": True}, **ha}]}))
+                "multi-threading": guide_threading(self.program), **ha}]}))
         server = kea.Kea(os.path.join(self.folder, f"kea{number}"), {
             "cache-max-age": 0,
             "interfaces-config": {"interfaces": ["lo/::1"]}, "subnet6": [kea.subnet(relay) for relay in range(storm.RELAYS + 1)], "hooks-libraries": hooks,
@@ -115,13 +128,20 @@ class Site:
         return nodes.peak_mib(self.servers[0].process.pid)
 
     def storm(self, queried=(), seconds=storm.SECONDS):
-        """Sends the storm. Relays query the given nodes."""
+        """Sends the storm. Relays query the given nodes, and the probe asks a follower among them."""
         load = storm.Storm(self.per_second, seconds)
-        relays = storm.Relays(load, queried)
-        load.send(relays.start)
-        times = load.granted.values()
-        return {"grants_per_second": round(len(times) / (max(times) - min(times))), "never_granted": storm.RELAYS * load.per_relay - len(times),
-                **(relays.figures() if queried else {}), "kea_mib": self.kea_mib()}
+        if not queried:
+            load.send()
+            return load.figures() | {"kea_mib": self.kea_mib()}
+        leader = bindery.leader(self.cluster)
+        relays, sample = storm.Relays(load, queried), probe.Probe(max(node for node in queried if node != leader))
+        programs = {"node": [self.cluster.pid(node) for node in queried], "feeder": [feeder.pid for feeder in self.feeders],
+                    "kea": [server.process.pid for server in self.servers]}
+        before = {name: nodes.processor_seconds(pids) for name, pids in programs.items()}
+        load.send(relays.start, sample.on_grant)
+        figures = load.figures() | sample.figures()
+        figures |= {f"{name}_cpu_seconds": round(nodes.processor_seconds(pids) - before[name], 1) for name, pids in programs.items()}
+        return figures | relays.figures() | {"kea_mib": self.kea_mib()}
 
     def warm_up(self):
         storm.Storm(storm.WARM_UP_RATE, storm.WARM_UP_SECONDS, WARM_UP_FIRST).send()
@@ -165,11 +185,7 @@ class Drill:
             killed = bindery.leader(site.cluster) if is_leader_killed else None
             if killed:
                 threading.Timer(storm.SECONDS / 2, site.cluster.end, (killed, signal.SIGKILL)).start()
-            queried = [node for node in bindery.NODES if node != killed]
-            pids = [site.cluster.pid(node) for node in queried]
-            cpu_before = nodes.processor_seconds(pids)
-            figures = site.storm(queried)
-            figures["node_cpu_seconds"] = round(nodes.processor_seconds(pids) - cpu_before, 1)
+            figures = site.storm([node for node in bindery.NODES if node != killed])
             if feeder == "kea-ha":
                 figures["new_gaps"] = round(site.feeder_metric("bindery_kea_gaps_total")) - 1  # each start opens one
         return figures | {"kea_mib_without_bindery": alone, "kea_memory_ratio": round(figures["kea_mib"] / alone, 2)}
@@ -258,7 +274,7 @@ def flood_backup(site, stored_clients):
             "kea_mib": site.kea_mib()}
 
 
-ALWAYS = {"never_granted": ("at most", 0), "refused": ("at most", 0), "never_answered": ("at most", 0),
+ALWAYS = {"share_served_by_kea": ("at least", 0.99), "never_granted": ("at most", 0), "refused": ("at most", 0), "never_answered": ("at most", 0),
           "new_gaps": ("at most", 0), "kea_memory_ratio": ("at most", 1.2)}
 ALL_NODES = ALWAYS | {"share_within_1_second": ("at least", 0.99)}
 KILLED = ALWAYS | {"delay_max_seconds": ("at most", 5)}

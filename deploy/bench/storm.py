@@ -1,4 +1,4 @@
-"""Sends new clients to a real Kea, and measures when relays find each grant at each node."""
+"""Sends new clients to a real Kea, and lets their relays query the nodes."""
 import collections
 import re
 import select
@@ -15,8 +15,8 @@ import relay
 
 # The relays come up one after another. Relay 0 has the leases that Kea starts with.
 RELAYS, SECONDS = 100, 40
-# When a relay queries, counted from its last grant. Faster retries would take the CPU from a cluster that is behind.
-QUERY_SECONDS = (0.2, 0.4, 2, 4, 10, 30, 60)
+# When a relay queries, counted from its last grant. As in RFC 5460, the pause doubles.
+QUERY_SECONDS = (1, 2, 4, 8, 16, 32, 64)
 GRANT_SECONDS_MAX = 30
 # The ordinary load of a warm run, in clients a second.
 WARM_UP_RATE, WARM_UP_SECONDS = 30, 300
@@ -29,12 +29,12 @@ class Storm:
     def __init__(self, per_second, seconds=SECONDS, first_client=0):
         self.per_second, self.seconds, self.per_relay = per_second, seconds, per_second * seconds // RELAYS
         self.first_client, self.is_stopped = first_client, False
-        self.granted = {}  # the time of each client's reply
+        self.begun, self.granted = 0, {}  # the time of the first Solicit, and of each client's reply
 
     def clients_of(self, number):
         return range(number * self.per_relay, (number + 1) * self.per_relay)
 
-    def send(self, on_relay_done=lambda number: None):
+    def send(self, on_relay_done=lambda number: None, on_grant=lambda client, now: None):
         """Sends all clients. Calls `on_relay_done` with a relay's number when all its clients have their reply."""
         numbers = range(self.per_relay, (RELAYS + 1) * self.per_relay)
         messages = {client: exchanges.solicit(self.first_client + client, client // self.per_relay) for client in numbers}
@@ -43,7 +43,7 @@ class Storm:
             port.setsockopt(socket.SOL_SOCKET, socket.SO_RCVBUF, 4 << 20)
             port.bind(("::1", kea.RELAY_PORT))
             port.connect(("::1", kea.SERVER_PORT))
-            begun = now = time.monotonic()
+            self.begun = begun = now = time.monotonic()
             while messages and not self.is_stopped and now < begun + self.seconds + GRANT_SECONDS_MAX:
                 due = list(numbers[started:int((now - begun) * self.per_second) + 1])
                 started += len(due)
@@ -57,9 +57,17 @@ class Storm:
                 now = time.monotonic()
                 if is_readable and messages.pop(client := exchanges.client_of(port.recv(2048)) - self.first_client, None):
                     self.granted[client] = now
+                    on_grant(client, now)
                     replies[client // self.per_relay] += 1
                     if replies[client // self.per_relay] == self.per_relay:
                         on_relay_done(client // self.per_relay)
+
+    def figures(self):
+        """A saturated Kea sends the cluster less than the storm's rate, which makes the other figures meaningless."""
+        count, times = RELAYS * self.per_relay, self.granted.values()
+        in_time = sum(at <= self.begun + self.seconds + exchanges.RESEND_SECONDS for at in times)
+        return {"grants_per_second": round(len(times) / (max(times) - min(times))), "share_served_by_kea": round(in_time / count, 4),
+                "never_granted": count - len(times)}
 
 
 def clients_at(node, number):
@@ -86,40 +94,31 @@ def clients_at(node, number):
 
 
 class Relays:
-    """Has each relay query every node once its clients have their leases, and again until the answer has them all.
-
-    A grant's delay ends with the first answer that has it, so it includes the wait for the query and the query itself.
-    """
+    """Has each relay query one node once its clients have their leases, and again until the answer has them all."""
 
     def __init__(self, storm, nodes):
         self.storm, self.nodes = storm, nodes
-        self.found = {node: {} for node in nodes}  # when each client was first in an answer
         self.answers, self.refusals, self.threads = [], [], []
 
     def start(self, number):
-        for node in self.nodes:
-            self.threads.append(threading.Thread(target=self.recover, args=(node, number), daemon=True))
-            self.threads[-1].start()
+        self.threads.append(threading.Thread(target=self.recover, args=(self.nodes[number % len(self.nodes)], number), daemon=True))
+        self.threads[-1].start()
 
     def recover(self, node, number):
-        begun, missing = time.monotonic(), set(self.storm.clients_of(number))
+        begun = time.monotonic()
         for seconds in QUERY_SECONDS:
             time.sleep(max(0, begun + seconds - time.monotonic()))
             answer = clients_at(node, number)
             (self.refusals if answer is None else self.answers).append(number)
-            now = time.monotonic()
-            for client in missing & (answer or set()):
-                self.found[node][client] = now
-            missing -= answer or set()
-            if not missing:
+            if answer and answer.issuperset(self.storm.clients_of(number)):
                 return
 
     def figures(self):
+        """Waits for the relays, and then checks that every node has every grant."""
         for thread in self.threads:
             thread.join()
-        never = float("inf")
-        delays = sorted(max(self.found[node].get(client, never) for node in self.nodes) - at for client, at in self.storm.granted.items())
-        known = [delay for delay in delays if delay < never] or [float("nan")]
-        return {"queries": len(self.answers) + len(self.refusals), "refused": len(self.refusals), "never_answered": delays.count(never),
-                "share_within_1_second": round(sum(delay <= 1 for delay in delays) / len(delays), 4),
-                "delay_median_seconds": round(known[len(known) // 2], 2), "delay_max_seconds": round(known[-1], 2)}
+        missing = set()
+        for number in range(1, RELAYS + 1):
+            for node in self.nodes:
+                missing |= (self.storm.granted.keys() & self.storm.clients_of(number)) - (clients_at(node, number) or set())
+        return {"queries": len(self.answers) + len(self.refusals), "refused": len(self.refusals), "never_answered": len(missing)}
