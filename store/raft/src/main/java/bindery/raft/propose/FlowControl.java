@@ -4,6 +4,7 @@ import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
 import bindery.log.v1.Command;
 import bindery.model.Timings;
+import bindery.peer.v1.Identity;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.raft.model.FlowControlStatus;
@@ -93,6 +94,7 @@ public final class FlowControl implements AutoCloseable {
   public static FlowControl create(
       LocalLogAppender log,
       Leadership leadership,
+      Identity self,
       Peers peers,
       PeerHeartbeats heartbeats,
       LongSupplier appliedIndex,
@@ -100,7 +102,7 @@ public final class FlowControl implements AutoCloseable {
       BackgroundRunner timer) {
     ExecutorService thread =
         Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
-    FollowerPoller poller = new FollowerPoller(peers, heartbeats, thread);
+    FollowerPoller poller = new FollowerPoller(self, peers, heartbeats, thread);
     return new FlowControl(
         log::append,
         leadership,
