@@ -31,7 +31,7 @@ final class KeaHost {
         "hooks-libraries": [ { "library": "$hooks/libdhcp_lease_cmds.so" },
           { "library": "$hooks/libdhcp_ha.so", "parameters": { "high-availability": [ {
             "this-server-name": "kea2", "mode": "passive-backup",
-            "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true },
+            "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true, "http-client-threads": 16 },
             "peers": [ { "name": "kea2", "url": "http://127.0.0.1:8005/", "role": "primary" },
               { "name": "bindery", "url": "http://127.0.0.1:8765/", "role": "backup" } ] } ] } } ],
         "subnet6": [ { "id": 1, "subnet": "2001:db8:a::/64" } ] } }

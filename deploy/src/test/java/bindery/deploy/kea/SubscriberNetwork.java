@@ -1,5 +1,6 @@
 package bindery.deploy.kea;
 
+import bindery.deploy.testbed.kea.HaRelationship;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaSubnet;
 import bindery.deploy.testbed.kea.KeaVersion;
@@ -105,7 +106,9 @@ public final class SubscriberNetwork {
                 new KeaSubnet(5, "2001:db8:5::/64")
                     .addresses("2001:db8:5:0:1::/80")
                     .prefixes("3fff:5::/40", 56));
-    return hasBackup ? config.haHookToFeeder() : config;
+    return hasBackup
+        ? config.haHook(HaRelationship.feederOnly("kea1", 0).dedicatedListener(0))
+        : config;
   }
 
   /** Creates this host's ports. */

@@ -59,17 +59,17 @@ public final class HaRelationship {
   }
 
   /**
-   * Opens the HA listener, which Kea 2.2 does not do by default. It needs {@link
-   * KeaConfig#multiThreaded}.
+   * Opens the HA listener, which Kea 2.2 does not do by default, and sends updates on as many
+   * connections as docs/kea.md sets. It needs {@link KeaConfig#multiThreaded}.
    *
-   * @param threads 0 for as many as the server has
+   * @param threads the listener's threads; 0 for as many as the server has
    */
   public HaRelationship dedicatedListener(int threads) {
     json.putObject("multi-threading")
         .put("enable-multi-threading", true)
         .put("http-dedicated-listener", true)
         .put("http-listener-threads", threads)
-        .put("http-client-threads", threads);
+        .put("http-client-threads", 16);
     return this;
   }
 

@@ -91,7 +91,8 @@ public record KeaSettings(
     relationship
         .putObject("multi-threading")
         .put("enable-multi-threading", true)
-        .put("http-dedicated-listener", true);
+        .put("http-dedicated-listener", true)
+        .put("http-client-threads", 16);
     ArrayNode peers = relationship.putArray("peers");
     for (String name : ha.servers()) {
       String role = peers.isEmpty() ? "primary" : "standby";
