@@ -28,8 +28,9 @@ import org.slf4j.LoggerFactory;
  * are unaffected unless the peer's certificate is revoked; see {@link #addRevocationListener}.
  * Thread-safe, and needs no closing.
  *
- * <p>gRPC, Ratis and Netty all use the JDK's TLS, which validates every chain. OpenSSL needs less
- * CPU time, but caches keys by alias and would keep presenting a replaced certificate.
+ * <p>gRPC, Ratis and Netty all use the JDK's TLS, which validates every chain. This one class can
+ * then reload the certificates of all ports. OpenSSL needs less CPU time, but caches keys by alias
+ * and would keep presenting a replaced certificate.
  */
 public final class ReloadingTls {
   /** How long before a certificate's expiry the warnings start. */

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
  * connections to finish.
  *
  * <p>The delay is configured, not detected, because monitoring also polls {@code /readyz} and must
- * not slow a stop.
+ * not slow a stop. The cost is that users of keepalived set one option.
  */
 public final class PlannedStop {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedStop.class);

@@ -17,7 +17,9 @@ import java.util.function.LongSupplier;
  *
  * <p>Without a quorum, cluster time stalls. The base-time must stall with it, because a requestor
  * later asks for the changes since then, and lifetimes still count from the base-time. But {@link
- * #now} advances, so the answer omits the leases that have expired meanwhile.
+ * #now} advances, so the answer omits the leases that have expired meanwhile. The cost is that a
+ * requestor that asks for the base-time, but counts from the answer's arrival, keeps a route too
+ * long by the age of the data.
  */
 final class LifetimeClock {
   private static final long BASE_TIME_MAX = 0xffff_ffffL;

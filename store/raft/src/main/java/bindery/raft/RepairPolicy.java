@@ -13,6 +13,15 @@ import java.util.stream.Stream;
  * <p>Before a node restarts to install a copy, it announces that it is leaving and then polls the
  * others again. If two nodes do this at the same time, at least one sees the other's announcement,
  * however late the replies are.
+ *
+ * <p>A repair fetches first and restarts last, because a damaged store still votes and answers most
+ * queries, and the other stores may be damaged too. Installing the copy at the next start needs no
+ * swap under running queries ({@code StartupRepair}). The cost is that a repair takes a scrub, a
+ * restart, and space for two stores.
+ *
+ * <p>Most known hashes must agree with the source of the copy, because a copy of a wrong store
+ * could outvote the right one. A node with a diverged log cannot scrub, and prefers the leader's
+ * store.
  */
 final class RepairPolicy {
   private RepairPolicy() {}

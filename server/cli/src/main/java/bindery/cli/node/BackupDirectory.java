@@ -29,6 +29,9 @@ import java.util.stream.Stream;
  *
  * <p>An open instance holds a lock that excludes other runs. Unfinished files are in a hidden
  * subdirectory, which the next run deletes if this one is killed. Not thread-safe.
+ *
+ * <p>Rotation uses the time in each file's name, so there is no index to lose. Each cluster needs
+ * its own directory.
  */
 final class BackupDirectory implements AutoCloseable {
   private static final DateTimeFormatter FILE_NAME =

@@ -12,7 +12,8 @@ import java.util.Map;
  * Writes the result of a backup for the textfile collector of Prometheus's node exporter.
  *
  * <p>Only this process knows whether the snapshot was stored, and it has exited when Prometheus
- * scrapes.
+ * scrapes. The cost is that the host needs the node exporter, and that no alert fires before the
+ * first run.
  */
 final class BackupMetricsFile {
   private BackupMetricsFile() {}

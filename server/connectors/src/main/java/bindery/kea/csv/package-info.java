@@ -1,4 +1,10 @@
-/** Reads and follows Kea's lease files. */
+/**
+ * Reads and follows Kea's lease files.
+ *
+ * <p>A cleaned-up lease file is sent by client ({@code SortedRows}). The cost is that the file is
+ * read twice, and that sorting takes up to 64 MiB of heap. {@code RelayInfoScanner} is a second,
+ * faster reader for the JSON that Kea writes, so a test must keep the two JSON readers equal.
+ */
 @NullMarked
 package bindery.kea.csv;
 

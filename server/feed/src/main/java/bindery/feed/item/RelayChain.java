@@ -23,8 +23,9 @@ import java.util.Set;
  * Converts the relays of one exchange to the relay data and IDs that the store keeps.
  *
  * <p>Nothing that a relay can put into a packet rejects the exchange: an invalid ID is not indexed,
- * and options or hops that cannot be stored are dropped. The result is valid for nodes of every
- * release. Only values that no packet can carry, such as an address of 4 octets, are rejected.
+ * and options or hops that cannot be stored are dropped. This happens before the log, so the result
+ * is valid for nodes of every release. Only values that no packet can carry, such as an address of
+ * 4 octets, are rejected.
  *
  * <p>The data of OPTION_LQ_RELAY_DATA (RFC 5007 4.1.2.4) is the source address of the packet that
  * the server received (T-10) and the RELAY-FORW without its innermost Relay Message (S-55):
@@ -45,6 +46,9 @@ import java.util.Set;
  *
  * <p>Its warnings have their own field in {@code Ack}, because existing feeders may treat every
  * {@code ItemResult} as a failure.
+ *
+ * <p>The cost of dropping invalid data is that the stored relay data can differ from the packet. A
+ * query by an ignored ID does not find the lease.
  */
 final class RelayChain {
   private static final int OPTION_DATA_BYTES_MAX = 0xffff;

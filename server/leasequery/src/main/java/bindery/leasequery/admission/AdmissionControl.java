@@ -21,6 +21,14 @@ import java.util.function.LongSupplier;
  *       the query waits, for at most {@code max-wait}.
  * </ol>
  *
+ * <p>A connection holds a slot only while it is answered. Slots limit snapshots and answer memory,
+ * while an open connection costs only a file descriptor and a few KiB. The barrier stays valid
+ * during the wait for a slot, because the snapshot is pinned later.
+ *
+ * <p>The cost is that a node accepts more than 10 TCP connections
+ * (docs/internals/conformance.md#the-connection-limit). Ten slow readers can keep the others
+ * waiting until {@code max-wait}.
+ *
  * <p>Thread-safe.
  */
 public final class AdmissionControl {

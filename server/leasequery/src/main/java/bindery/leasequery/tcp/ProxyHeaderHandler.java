@@ -32,8 +32,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Follows {@link ProxyHeaderDecoder} in the pipeline; confined to the event loop.
  *
- * <p>An optional header would let any host behind the proxy use the proxy's address. Loopback in a
- * header means the proxy's host, so it does not get the rights of the node's host.
+ * <p>The header is required from listed proxies and refused from others. An optional header would
+ * let any host behind the proxy use the proxy's address. The cost is that the proxy's host must
+ * send its own queries through the proxy. Loopback in a header means the proxy's host, so it does
+ * not get the rights of the node's host.
  */
 // The result of closing a rejected connection does not matter.
 @SuppressWarnings("FutureReturnValueIgnored")

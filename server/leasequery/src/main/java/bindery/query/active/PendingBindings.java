@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * changes of a binding.
  *
  * <p>The size is bounded per subscriber and per node. On overrun the queue is cleared, and the
- * changes must be found again by scanning the store. Thread-safe.
+ * changes must be found again by scanning the history and the bindings, as after a reconnect.
+ * Thread-safe.
  *
  * <p>A slow subscriber thus gets only the latest state, as RFC 7653 allows, and may get zero
  * lifetimes for a lease that it never saw.

@@ -15,6 +15,13 @@ import org.slf4j.LoggerFactory;
  * Polls the configuration file and applies changes to its lists of requestors and proxies. An
  * invalid file is logged and ignored, and is a {@link #problem} until it is corrected. Other
  * options take effect at the next start.
+ *
+ * <p>Each node has its own list of requestors, because the list describes the networks around that
+ * node, and an operator must be able to change it without a quorum. The cost is that the operator
+ * must keep the lists of all nodes equal, so the nodes compare them and warn.
+ *
+ * <p>A requestor is identified by its source address, because nothing else is known before TLS.
+ * Relays behind one address therefore share its limits.
  */
 public final class ConfigReloader implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigReloader.class);

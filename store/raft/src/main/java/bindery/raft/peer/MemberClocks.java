@@ -15,7 +15,9 @@ import java.util.function.Supplier;
 
 /**
  * Computes the cluster's time as the lower median of this node's wall clock and those of the
- * members seen within 10 s. One wrong clock has no effect; of two that differ, the slower counts.
+ * members seen within 10 s. One wrong clock has no effect; of two that differ, the slower counts,
+ * so a lease expires late rather than early. The cost is that if only two members are up and one
+ * clock is far behind, cluster time stalls until that clock is corrected.
  *
  * <p>Each heartbeat reply carries the member's clock, which is attributed to the middle of the
  * round trip (error at most 1 s). The reading then advances with this node's monotonic clock, so a

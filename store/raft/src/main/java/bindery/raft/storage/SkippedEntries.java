@@ -27,8 +27,9 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>Skipping automatically could make replicas diverge: one node may have the memory for an entry
- * that crashes another. The store records each skip, so the hashes show a difference. Members that
- * disagree log an error and continue, because only an operator can decide which is right.
+ * that crashes another. So an operator must run one command on each member. The store records each
+ * skip, so the hashes show a difference. Members that disagree log an error and continue, because
+ * only an operator can decide which is right.
  */
 public record SkippedEntries(List<Entry> entries) {
   private static final Logger LOG = LoggerFactory.getLogger(SkippedEntries.class);

@@ -20,6 +20,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Heartbeats have connections of their own and are small. They still pass if a firewall has
  * forgotten another connection, or if the network drops large packets.
+ *
+ * <p>The measure is arrival, not commit: a follower's heartbeat reply names the end of its log
+ * before the fsync. A slow disk therefore does not look like a broken network.
+ *
+ * <p>The cost is that a line that needs more than 3 s for 256 KiB looks broken at first, until the
+ * timeout has grown. With TLS, a path that drops large packets can also block the handshake of a
+ * renewed connection.
  */
 public final class ConnectionStallTask implements PeriodicTask {
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionStallTask.class);

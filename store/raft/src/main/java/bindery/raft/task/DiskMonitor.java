@@ -17,11 +17,12 @@ import org.slf4j.LoggerFactory;
  * descriptors is reported separately.
  *
  * <p>A leader acknowledges only what it has fsynced, so its stalled disk stalls the cluster while
- * its heartbeats prevent an election. A disk counts as slow for a minute after a slow write, so
- * that leadership does not flap.
+ * its heartbeats prevent an election. A leader with an unhealthy disk therefore transfers
+ * leadership. A disk counts as slow for a minute after a slow write, so that leadership does not
+ * flap.
  *
- * <p>Free space is checked every second. A test write runs every second while a log write is
- * pending or the disk is unhealthy, and otherwise every 10 s, because each fsync forces other
+ * <p>Free space is checked every second. A test write of 4 KiB runs every second while a log write
+ * is pending or the disk is unhealthy, and otherwise every 10 s, because each fsync forces other
  * writes too.
  *
  * <p>Thread-safe. Only the monitor's own thread blocks.

@@ -21,7 +21,8 @@ import java.util.TreeSet;
  * transfer, so that an unstable network cannot keep moving the leader. Not thread-safe.
  *
  * <p>Traffic is never relayed or sent over a reverse connection, so a node that accepts no
- * connections cannot answer.
+ * connections cannot answer. Followers that are partitioned from the leader refuse queries for
+ * about 10 s.
  */
 final class PartitionDetector {
   private static final Duration DELAY_MIN = Duration.ofSeconds(4);

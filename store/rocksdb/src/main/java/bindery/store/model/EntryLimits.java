@@ -7,6 +7,13 @@ import bindery.model.UpdateLimits;
  * A small entry can write a lot, because it rewrites each binding whole and once more per relay-ID.
  * All replicas enforce the same limits, from level 2 on.
  *
+ * <p>Without a limit, one committed entry could exhaust every node's memory again at each restart.
+ * A large entry is written in parts. Each part leaves a state that a smaller entry would have left,
+ * and stores its progress in the column family "meta" so that a node can resume after a crash.
+ *
+ * <p>The cost is that the size of each touched binding is computed, and that a snapshot between two
+ * parts contains only some items of the entry.
+ *
  * @param ids the maximum number of relay-IDs, and of remote-IDs, in an exchange
  * @param bindingBytes the maximum size of all rows of one binding; a larger binding may stay but
  *     not grow

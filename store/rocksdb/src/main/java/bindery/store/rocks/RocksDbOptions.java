@@ -29,6 +29,10 @@ import org.rocksdb.TickerType;
  *
  * <p>Filter and index blocks have high cache priority, because the cost of an update depends on
  * their staying cached.
+ *
+ * <p>The block cache is the only cache: there is no row cache, and no write buffer in front of
+ * RocksDB. The cost is a point read for each renewal. The block cache is also the part of a node's
+ * memory that grows with the data, so a smaller Java heap saves little.
  */
 public final class RocksDbOptions implements AutoCloseable {
   private static final int TABLE_FORMAT = 6;

@@ -8,8 +8,9 @@ import org.jspecify.annotations.Nullable;
  * Records that a lease ended, so that a delayed older update cannot restore it.
  *
  * <p>A sweep leaves one, because the source's partner may still deliver a late page of the same
- * resync. It names that resync, so that a later one can restore the lease. A source removal leaves
- * none, so that the same file can be fed again.
+ * resync. It names that resync, so that a later one can restore the lease. That costs two more
+ * numbers in each tombstone of a sweep. A source removal leaves none, so that the same file can be
+ * fed again.
  *
  * @param client the lease's last client; null if unknown
  * @param cltt CLT of the update that ended it, in seconds since 2000

@@ -17,6 +17,9 @@ import java.util.Map;
  * <p>Removing a lease lowers the marked count even if that lease was not marked. The count may
  * therefore be too low, which only causes an unnecessary scan. A source from before level 6 has no
  * counts. Serves one write batch.
+ *
+ * <p>A sweep that has leases to remove still takes longer in a larger cluster. So does every sweep
+ * of a source without counts.
  */
 public final class LeaseCounts {
   public static final byte KEY_TYPE = 2;

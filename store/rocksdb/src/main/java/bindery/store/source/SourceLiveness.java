@@ -17,6 +17,13 @@ import java.util.OptionalLong;
  *
  * <p>A silent source's server may have renewed its leases, so an empty answer is withheld if the
  * scan skipped a lease that was live when a source went silent.
+ *
+ * <p>An answer with live leases succeeds, because a node cannot distinguish a stopped feeder from a
+ * stopped server, and must answer while the server is down. The cost is that a successful answer
+ * can lack leases while a feeder is stopped (docs/reference/failover.md#when-a-feeder-stops).
+ *
+ * <p>The pre-encoded rows do not name their sources. So the node first compares the times, and only
+ * then reads the binding, to see whether a source that was still being fed confirms the expiry.
  */
 public final class SourceLiveness {
   private SourceLiveness() {}

@@ -18,6 +18,13 @@ import bindery.store.row.LeaseRecord;
  *
  * <p>Expired leases are left to the purge, which keeps them if their source is silent or a clock is
  * in doubt.
+ *
+ * <p>A hold stores a generation, not a list of leases. A lease is on hold while its mark is older
+ * than the held sweep, so a hold of any size is one job. The leader recounts it periodically,
+ * because {@code kea-csv} may never resync again.
+ *
+ * <p>The cost is that each recount scans all leases and reads the bindings of those on hold. One
+ * lease that never expires and never returns keeps the hold until it is approved.
  */
 final class HoldChecker {
   private final RowReader reader;

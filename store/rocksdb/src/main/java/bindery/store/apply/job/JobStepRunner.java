@@ -20,6 +20,9 @@ import java.util.List;
 /**
  * Runs one step of a background job: visits a bounded number of rows from the job's cursor and
  * saves the new cursor. All job state is in the store, so any leader can resume a job.
+ *
+ * <p>The entry that starts a job also runs its first step, so small and large jobs use the same
+ * code.
  */
 public final class JobStepRunner {
   /** The job id of the purge, which is not stored in the job list. */

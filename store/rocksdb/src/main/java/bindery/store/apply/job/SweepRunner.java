@@ -34,6 +34,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>No sweep counts or removes a live lease that a guest wrote. An approved sweep keeps a lease
  * that its server has in an older version.
+ *
+ * <p>A sweep scans leases instead of bindings, because a lease keeps its key when it moves and so
+ * cannot escape the cursor. The cost is that a sweep takes hundreds of steps with millions of
+ * leases. It needs a point read for each lease that its resync did not mark.
  */
 final class SweepRunner {
   private final RowReader reader;

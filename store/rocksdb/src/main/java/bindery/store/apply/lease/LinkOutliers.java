@@ -30,6 +30,14 @@ import org.jspecify.annotations.Nullable;
  * without reading them. A link with outliers has one row in {@code meta}. The outliers of a lease
  * stay after it has left, which can only cause a needless scan. An instance holds the changes of
  * one {@link Overlay}.
+ *
+ * <p>The links' definitions alone do not show which leases a change moves. For example, a lease
+ * that arrives before its subnet is on its relay's link. A new subnet usually matches no outlier,
+ * and needs no scan.
+ *
+ * <p>A link's summary becomes less precise above 16 ranges or 64 ids, and keeps its ranges until
+ * the link is empty. That can cause a needless scan or wait. The upgrade to level 9 scans all
+ * bindings once.
  */
 public final class LinkOutliers {
   public static final byte KEY_TYPE = 3;
