@@ -24,6 +24,14 @@ import java.util.stream.Collectors;
  * Injects faults into a cluster under feed and query load, and checks every answer: {@code FaultRun
  * DIR SEED FAULTS}. Prints events to standard error and a summary to standard output. Exits with 1
  * if a guarantee was violated.
+ *
+ * <p>{@code deploy/fault} runs this class on three nodes of the packaged program. Each has its own
+ * network namespace, 512 MiB disk and clock. Four feeders write, and one requestor per node queries
+ * continuously. The seed selects the faults ({@code FaultKind}), which are injected two at a time,
+ * or three at a time with five nodes.
+ *
+ * <p>At the end, all nodes must recover automatically, have the same {@code bindery hash}, and
+ * return every acknowledged update.
  */
 final class FaultRun {
   // Enough to lose the quorum.

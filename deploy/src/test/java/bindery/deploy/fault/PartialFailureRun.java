@@ -16,6 +16,20 @@ import java.util.concurrent.TimeUnit;
  * Sustains one {@link PartialFailure} in a cluster under feed and query load: {@code
  * PartialFailureRun DIR FAILURE CUTS}. Checks every answer, which nodes answer, that the feed
  * continues, and how often the leader changes. Exits with 1 if a check fails.
+ *
+ * <p>{@code deploy/fault partial} holds each failure for 30 or 60 s, under the workload of {@code
+ * FaultRun}. All nodes must answer afterwards. Meanwhile, these nodes must answer every query:
+ *
+ * <ul>
+ *   <li>Connections to the leader's Raft port are dropped: both followers. The leader changes once.
+ *   <li>The link between the leader and one follower is cut: all nodes. The leader changes once.
+ *   <li>The link between the followers is cut: all nodes. The leader does not change.
+ *   <li>The leader is isolated: the other two. The leader does not change after the election.
+ *   <li>The leader is cut off for 32 s, five times: all nodes, after each cut. The leader changes
+ *       once for each cut.
+ *   <li>A follower is isolated, its disk stalls, or it applies a bulk feed at a tenth of its speed
+ *       with a 128 MiB heap: the other two. The leader does not change.
+ * </ul>
  */
 final class PartialFailureRun {
   private static final List<Integer> ALL = List.of(1, 2, 3);

@@ -12,6 +12,10 @@
  *
  * <p>{@link bindery.deploy.fault.PartialFailureRun} uses the same parts. It holds one fault for a
  * longer time and also checks which nodes remain available.
+ *
+ * <p>{@code deploy/fault healing} sets clocks ahead and back, damages one, two or all stores, and
+ * reverts a disk ({@code SelfHealingRun}, {@code ClockFaultsRun}, {@code StoreDamageRun}). The
+ * cluster must answer again without a command.
  */
 @NullMarked
 package bindery.deploy.fault;

@@ -10,6 +10,14 @@ import java.util.stream.Stream;
 /**
  * Describes one day of {@code deploy/fault days}: the deployment, and what goes wrong in it.
  *
+ * <p>Each day has two or three events from {@code BadDayEvent}, which a seed selects. Most days
+ * begin with a failover, a move, a copy of Kea's host, an import or a long outage of the feeders.
+ * Any 20 consecutive seeds have each such event at least three times.
+ *
+ * <p>A second host's clock is right, three minutes ahead or three minutes behind. The seed also
+ * selects the optional parts of the deployment, such as HAProxy, and a router that must keep its
+ * routes all day.
+ *
  * @param seed also decides which customers vanish
  */
 record BadDay(long seed, Setup setup, List<Feature> features, List<BadDayEvent> events) {

@@ -23,6 +23,17 @@ import org.awaitility.core.ConditionFactory;
 /**
  * Plays one {@link BadDay}. Routers boot after the last event, and again after everything is
  * repaired. The day ends with a backup and its restore.
+ *
+ * <p>To boot a router, {@code bindery routes} starts against each running node. Its kernel routes
+ * must match Kea's replies to the customers, with only the exceptions in
+ * docs/reference/guarantees.md#when-a-route-may-be-missing. After the repair, no ended lease may
+ * remain. The clocks skip in steps of 30 s, so leases within 40 s of their end are not judged. If
+ * two customers got one prefix, the later reply counts.
+ *
+ * <p>A day continues after a fault in the routes. At its end, it prints the numbers of {@code
+ * missing}, {@code wrong}, {@code surplus} and {@code outdated} prefixes and of {@code failed}
+ * queries ({@code RouteFault}), and fails unless all are 0. The two documented costs of a guest
+ * feeder are counted as {@code accepted}, and do not fail the day ({@code RouteOracle.isAccepted}).
  */
 final class BadDayRun {
   /**
