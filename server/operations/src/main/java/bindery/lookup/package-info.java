@@ -1,6 +1,8 @@
 /**
- * Answers operators' questions about leases and relays. {@link bindery.lookup.LeaseLookup} has the
- * logic, which the gRPC service {@link bindery.lookup.LookupService} and the console share.
+ * Answers operators' questions about leases and relays. {@link bindery.lookup.LeaseLookup} finds
+ * and exports leases, lists relays and reads a lease's history. The gRPC service {@link
+ * bindery.lookup.LookupService}, the console and the HTTP API ({@code HttpApiRoutes}) share its
+ * parsing, limits and audit log.
  *
  * <p>An index by MAC address, line or host name would add writes to every exchange. So a search
  * scans one snapshot at low priority ({@code BytePattern}, {@code ScanPacer}). The cost is that a
@@ -8,6 +10,15 @@
  *
  * <p>Each requestor's last query is kept in memory, because replicating it would turn reads into
  * writes. A restart therefore forgets the last queries.
+ *
+ * <p>Lookups and {@code bindery routes} both take a next hop from {@code NextHopRule}. To export a
+ * Kea lease file, the command finds each lease's subnet ({@code SubnetFinder}) and formats its row
+ * ({@code LeaseRowFormatter}).
+ *
+ * <p>A large result holds one of a few permits ({@code LookupLimits}) until it is sent, so replies
+ * are written inside the lookup ({@code WholeResult}). {@code PageStream} sends them in chunks.
+ * gRPC buffers whole messages, so {@code UnreadResponseGuard} limits the unread ones. The system
+ * tests' {@code LargeCall} lists every call whose reply grows with the store.
  */
 @NullMarked
 package bindery.lookup;

@@ -25,6 +25,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>{@code -Drandom.logs} sets the number of logs, and {@code -Dproperty.seed} the first seed. A
  * failure prints its log.
+ *
+ * <p>The properties are that the store verifies, each source's row keeps its invariants, all query
+ * types agree, accepted leases stay, a guest takes no other client's lease, a link that does not
+ * wait has all its leases, and no lifetime exceeds its grant. The history of each lease in turn
+ * does not contradict itself. A replay of every fourth log gives the same results and hash.
  */
 final class ApplyPropertiesTest {
   static LongStream seeds() {
