@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -25,8 +24,8 @@ final class LogEventsTest {
   // Punctuation after an event name would become part of it when a line is split at spaces.
   private static final Pattern TRAILING_PUNCTUATION =
       Pattern.compile("event=[a-z_-]+[^a-z_\\- \"{]");
-  private static final Pattern ROW =
-      Pattern.compile("(?m)^\\| `([a-z_-]+)` \\|(?: [^|\n]+ \\|){1,2}$");
+  private static final Pattern ROW = Pattern.compile("\\| `([a-z_-]+)` \\|(?: [^|]+ \\|){2}");
+  private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
   // Event names that are built at run time, by source file.
   private static final Map<String, Set<String>> DYNAMIC_NAMES =
@@ -82,16 +81,56 @@ final class LogEventsTest {
 
   @Test
   void page_listsEveryWarningAndErrorOfTheSourcesAndNoOther() throws IOException {
-    Map<String, String> listed = new TreeMap<>();
-    String wholePage = Files.readString(PAGE);
-    String page = wholePage.substring(wholePage.indexOf("\n## Errors\n"));
-    int warnings = page.indexOf("\n## Warnings\n");
-    ROW.matcher(page)
-        .results()
-        .forEach(row -> listed.put(row.group(1), row.start() < warnings ? "ERROR" : "WARN"));
+    Map<String, String> logged = logged();
 
-    assertThat(listed).hasSizeGreaterThan(90).isEqualTo(logged());
-    assertThat(new TreeSet<>(listed.keySet()))
-        .hasSize((int) page.lines().filter(line -> line.startsWith("| `")).count());
+    assertThat(logged).hasSizeGreaterThan(90);
+    assertThat(names("Names of errors"))
+        .containsExactlyInAnyOrderElementsOf(withLevel(logged, "ERROR"));
+    assertThat(names("Names of warnings"))
+        .containsExactlyInAnyOrderElementsOf(withLevel(logged, "WARN"));
+  }
+
+  @Test
+  void tables_haveOnlyListedEventsOfTheirLevel() throws IOException {
+    assertThat(rows("Errors"))
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .isSubsetOf(names("Names of errors"));
+    assertThat(rows("Warnings"))
+        .isNotEmpty()
+        .doesNotHaveDuplicates()
+        .isSubsetOf(names("Names of warnings"));
+  }
+
+  @Test
+  void warningsWithoutAction_areListed() throws IOException {
+    String section = section("Warnings");
+    String sentence = section.substring(section.indexOf("These warnings need no action:"));
+    List<String> quoted = QUOTED.matcher(sentence).results().map(name -> name.group(1)).toList();
+
+    assertThat(quoted).isNotEmpty().isSubsetOf(names("Names of warnings"));
+  }
+
+  private static List<String> withLevel(Map<String, String> events, String level) {
+    return events.keySet().stream().filter(name -> events.get(name).equals(level)).toList();
+  }
+
+  /** Returns the lines of a section's code block. */
+  private static List<String> names(String heading) throws IOException {
+    return section(heading).lines().filter(line -> !line.startsWith("```")).toList();
+  }
+
+  /** Returns the event of each row in a section's table, and fails on a malformed row. */
+  private static List<String> rows(String heading) throws IOException {
+    List<String> rows = section(heading).lines().filter(line -> line.startsWith("| `")).toList();
+    assertThat(rows).allMatch(ROW.asMatchPredicate());
+    return rows.stream().map(row -> ROW.matcher(row).replaceFirst("$1")).toList();
+  }
+
+  /** Returns the text between a third-level heading and the next heading. */
+  private static String section(String heading) throws IOException {
+    String[] parts = Files.readString(PAGE).split("\n### " + heading + "\n", -1);
+    assertThat(parts).as("the text before and after the heading %s", heading).hasSize(2);
+    return parts[1].split("\n#", -1)[0].strip();
   }
 }

@@ -74,7 +74,8 @@ final class TroubleshootPageTest {
   void events_ofTheEntries_areInTheReference() throws IOException {
     String reference = Files.readString(Checkout.file("docs", "reference", "logs.md"));
 
-    assertThat(findAll("(?m)^(?:\\| `|event=)([a-z_-]+)", reference))
+    // A name has a line of its own in the lists, or begins an example of a log line.
+    assertThat(findAll("(?m)^(?:event=)?([a-z_-]+)(?:$| \\w+=)", reference))
         .containsAll(documented("Event"));
   }
 
