@@ -9,6 +9,11 @@ import java.util.Set;
  *
  * <p>The <i>rival</i> is another program that has the name. Beside a long-running rival, the feeder
  * is a guest. Otherwise, and below cluster level 10, it sends nothing.
+ *
+ * <p>There are two known limits. A clone of a running VM, with its memory, can take the name. And
+ * nodes offer a new guest name only while the source has fewer than 125 feeders and guests. Beyond
+ * that, a new guest replaces the oldest stopped one that has no live lease, and has served no
+ * client of the owner.
  */
 enum NameState {
   /** The feeder has not had a session yet. */

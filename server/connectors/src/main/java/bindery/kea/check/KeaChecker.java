@@ -20,6 +20,7 @@ import java.util.function.Supplier;
 public final class KeaChecker {
   // The socket is also gone while Kea starts or restarts.
   private static final Duration SOCKET_GRACE = Duration.ofSeconds(30);
+  // With the delay of MissedGrantDetector, missed-grants fails 15 to 45 s after a grant.
   private static final Duration GRANTS_INTERVAL = Duration.ofSeconds(30);
 
   private static final Set<KeaRequirement> LEASE_FILE_REQUIREMENTS =

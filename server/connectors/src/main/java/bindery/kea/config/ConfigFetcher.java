@@ -17,11 +17,15 @@ import java.util.function.LongSupplier;
  * computes by serializing all of it.
  */
 final class ConfigFetcher {
+  // In a larger configuration, only a new subnet is noticed without a reload or a changed file.
   private static final long SMALL_RESPONSE_MAX = 512 << 10;
+  // A change by subnet_cmds or in a database is noticed within this time, if the response is small.
   private static final Duration HASH_INTERVAL = Duration.ofSeconds(30);
   private static final Duration DELAY_MIN = Duration.ofSeconds(5);
+  // The longest wait for the next try, after repeated failures or a permanent refusal.
   private static final Duration DELAY_MAX = Duration.ofHours(1);
-  // Unless Kea reloads, fetches take at most 2% of its time.
+  // Unless Kea reloads, fetches take at most 2% of its time. So a new subnet can be noticed up to a
+  // minute late for each second that config-get takes.
   private static final int DELAY_PER_FETCH_TIME = 50;
 
   private final LongSupplier nanoClock;

@@ -30,7 +30,8 @@ import java.util.stream.Stream;
  */
 public final class KeaConfigMonitor {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  // Longer than the interval of the liveness probe, whose responses count too.
+  // Longer than the interval of the liveness probe, whose responses count too. A restart or reload
+  // of Kea is noticed within about 20 s.
   private static final Duration STATUS_INTERVAL = Duration.ofSeconds(18);
   private static final Duration SHORT_STATUS_INTERVAL = Duration.ofSeconds(2);
   // A reload usually follows a change of the file.

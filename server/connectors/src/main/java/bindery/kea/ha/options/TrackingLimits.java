@@ -11,6 +11,7 @@ import java.time.Duration;
  * @param pollInterval the time between two polls of the servers
  */
 public record TrackingLimits(int conflicts, int queued, Duration pollInterval) {
+  /** Allows 50,000 leases to wait for a lookup, and 65,536 updates for their commit. */
   public static final TrackingLimits DEFAULT = new TrackingLimits(50_000, 65_536);
 
   public TrackingLimits(int conflicts, int queued) {
