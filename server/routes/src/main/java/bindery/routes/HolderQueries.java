@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
  * first, because the other subnets of a shared network are omitted in every round. Not thread-safe.
  */
 final class HolderQueries {
+  /** The number of omitted prefixes that one poll asks about. */
   static final int QUERIES_PER_ROUND = 100;
 
   private final RelayScope scope;

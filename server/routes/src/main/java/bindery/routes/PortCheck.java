@@ -20,6 +20,11 @@ import org.jspecify.annotations.Nullable;
  * select the port of the link-address or of the number. An answer on another port of the link
  * withholds the route. If the answers prove nothing, the numbered port keeps the route, unless the
  * link-address contradicts it.
+ *
+ * <p>If one port is on the link-address, it gets the route if the next hop answers only there.
+ * Otherwise the numbered port gets it, but only if it is on the same network. If several ports or
+ * none are on the link-address, the numbered port gets the route at once. It loses the route while
+ * the next hop answers only on another port that is on the link-address.
  */
 final class PortCheck {
   /** The choice for a prefix that waits for its first probe, which is no reason for a warning. */

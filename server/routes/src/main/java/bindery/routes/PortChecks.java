@@ -25,6 +25,7 @@ import java.util.function.IntSupplier;
  */
 final class PortChecks {
   private static final int BACKOFF_SECONDS_MIN = 2;
+  // A prefix without a route is probed again at least this often.
   private static final int URGENT_BACKOFF_SECONDS_MAX = 15;
   private static final int BACKOFF_SECONDS_MAX = 3_600;
 

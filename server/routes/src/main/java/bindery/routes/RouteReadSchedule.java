@@ -24,8 +24,10 @@ import java.util.function.Predicate;
  * </ul>
  */
 final class RouteReadSchedule implements RouteMonitor.Listener {
+  // Lost routes are added again at most once a second.
   private static final long PAUSE_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+  // The routes are read once an hour even if no other program has changed one.
   private static final long LISTING_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
   // Most notifications are lost in a burst of this program's own changes, which a read would slow.

@@ -32,6 +32,8 @@ import java.util.stream.Collectors;
  */
 public record NeighborProbe(IpCommand ip) {
 
+  // A batch takes about a second, so these also bound the probes per second. With Linux's default
+  // gc_thresh3 of 1,024, a batch has at most 64.
   private static final int BATCH_MAX = 256;
   private static final int BATCH_MIN = 8;
 
