@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class CensusCache {
   private static final long TTL_NANOS_MIN = TimeUnit.SECONDS.toNanos(30);
   private static final int TTL_TO_COST_RATIO = 20;
+  // In a large store, the number in a warning about missing relay data can be about this old.
   private static final long STALE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
 
   private final LongSupplier nanoClock;

@@ -8,6 +8,10 @@ import java.util.concurrent.Semaphore;
  * <p>Any lookup may use {@link #SMALL_RESULT_BYTES} of heap. A result that grows further needs one
  * of the {@link #largeResults} until it has been sent, and is truncated at {@link
  * #LARGE_RESULT_BYTES}. Small lookups therefore never wait for memory, and a large one waits once.
+ *
+ * <p>A node runs 2 searches, histories or relay lists that scan, and 2 exports, at a time. The
+ * default heap has room for 4 large results. Up to 64 lookups wait for a permit, each for up to 2
+ * minutes, and the node refuses others as busy. HTTP and gRPC each accept 96 lookups at a time.
  */
 final class LookupLimits {
   static final long SMALL_RESULT_BYTES = 512 << 10;
