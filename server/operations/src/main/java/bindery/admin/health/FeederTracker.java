@@ -36,6 +36,7 @@ final class FeederTracker {
    */
   static final Duration DISCONNECTED_AFTER = Duration.ofSeconds(25);
 
+  /** How long the cluster must have had a quorum before a source can become disconnected. */
   static final Duration RECONNECT_TIME = Duration.ofSeconds(20);
 
   /** An election takes less time, so it does not count as an outage. */

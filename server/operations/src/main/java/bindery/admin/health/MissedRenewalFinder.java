@@ -41,6 +41,7 @@ final class MissedRenewalFinder {
   // A pause of the process during a sample must not stop the samples for hours.
   private static final Duration PAUSE_MAX = Duration.ofMinutes(5);
 
+  // A renewal is missed a tenth of the lifetime after it was due, but at most two minutes after.
   private static final long GRACE_SECONDS_MAX = 120; // outlasts a restart or failover of a server
   private static final int GRACE_DIVISOR = 10;
   private static final int ROUNDING_SECONDS = 3;
