@@ -23,8 +23,8 @@ final class FeedArguments {
       names = "--feeder",
       paramLabel = "NAME",
       description =
-          "Name of this feeder within its source. A long-running feeder waits while another"
-              + " one uses its name. Default: the command name, plus -once for a lease file without"
+          "Name of this feeder within its source. A long-running feeder feeds as a guest"
+              + " while another one uses its name. Default: the command name, plus -once for a lease file without"
               + " --follow.")
   private @Nullable Name feeder;
 
