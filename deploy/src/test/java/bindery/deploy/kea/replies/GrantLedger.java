@@ -48,6 +48,8 @@ final class GrantLedger {
   // What Kea stores, where its known rules make that differ from its replies.
   private final Map<String, Grant> keas = new HashMap<>();
   private final List<Grant> keasEarlier = new ArrayList<>();
+  // The addresses whose stored lease has ended before its time.
+  private final Set<String> endedEarly = new HashSet<>();
   private final Set<String> overrides = new HashSet<>();
   private final Map<String, Grant> confirmed = new HashMap<>();
 
@@ -82,6 +84,7 @@ final class GrantLedger {
       keasEarlier.add(stored.endingAt(Math.min(stored.until(), replied)));
     }
     keas.put(address, inKea);
+    endedEarly.remove(address);
     if (before != null) {
       earlier.add(before.endingAt(Math.min(before.until(), replied)));
     }
@@ -109,13 +112,31 @@ final class GrantLedger {
     return overrides.contains(grant.lease() + grant.from());
   }
 
-  /** Ends a lease that its client released or declined, or that was deleted. */
+  /** Ends a lease that its client released or declined. */
   void end(String lease, String client, long time) {
     Grant stored = keas.get(address(lease));
     if (stored != null && stored.client().equals(client) && stored.lease().equals(lease)) {
       keas.put(address(lease), stored.endingAt(Math.min(stored.until(), time)));
+      endedEarly.add(address(lease));
     }
     withdraw(lease, client, time);
+  }
+
+  /** Ends a lease that the administrator deleted. Its next grant stores the client's line. */
+  void delete(String lease, String client, long time) {
+    end(lease, client, time);
+    forgetIfEndedEarly(address(lease));
+  }
+
+  /** Notes that Kea has loaded its lease file, in which a release deletes the lease. */
+  void recordLeaseFileLoad() {
+    List.copyOf(endedEarly).forEach(this::forgetIfEndedEarly);
+  }
+
+  private void forgetIfEndedEarly(String address) {
+    if (endedEarly.remove(address)) {
+      keasEarlier.add(keas.remove(address));
+    }
   }
 
   /** Ends a lease for its client only. Kea keeps a lease to which it gave a lifetime of 0. */

@@ -95,6 +95,7 @@ final class KeaTruthRun {
     if (seed % 2 == 0) {
       testbed.kea().process().kill();
       testbed.kea().start();
+      ledger.recordLeaseFileLoad();
     }
     feeder.start();
     victim.process().start();
@@ -116,6 +117,7 @@ final class KeaTruthRun {
       throws Exception {
     KeaServer kea = testbed.kea();
     kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, 0));
+    ledger.recordLeaseFileLoad();
     population.flap();
     long afterEnds = System.currentTimeMillis() / 1_000 + 3;
     await().atMost(TIMEOUT).until(() -> System.currentTimeMillis() / 1_000 > afterEnds + 1);
@@ -127,6 +129,7 @@ final class KeaTruthRun {
     var unused2 = awaitRightLinks();
     var unused3 = judgeHistory(seed, start, afterEnds);
     kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, SubscriberNetwork.CLEANUP_SECONDS));
+    ledger.recordLeaseFileLoad();
   }
 
   private long countResyncs() {

@@ -151,7 +151,7 @@ final class SubscriberPopulation {
       }
       if (i == 0) {
         kea.execute("lease6-del", key);
-        ledger.end(grant.lease(), grant.client(), System.currentTimeMillis());
+        ledger.delete(grant.lease(), grant.client(), System.currentTimeMillis());
       } else {
         update(kea, grant, (ObjectNode) found.get("arguments"), i == 1);
       }
