@@ -399,7 +399,9 @@ public final class FeedStream implements AutoCloseable {
             : pacer.holdNanos(outbox().itemCount(), scheduler.nanoTime());
     if (holdNanos > 0 && !isSendScheduled) {
       isSendScheduled = true;
-      var unused = timer.schedule("feed-send", Duration.ofNanos(holdNanos), this::sendHeld);
+      // The hold can become shorter meanwhile, as when a writer begins to wait for its commit.
+      Duration delay = Duration.ofNanos(Math.min(holdNanos, BatchPacer.PAUSE.toNanos()));
+      var unused = timer.schedule("feed-send", delay, this::sendHeld);
     }
     return holdNanos > 0;
   }
