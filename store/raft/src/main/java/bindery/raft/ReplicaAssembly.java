@@ -62,7 +62,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -274,7 +273,7 @@ public final class ReplicaAssembly {
     proposer = closer.add(newProposals(proposalTimeout));
     closer.add(timer); // stops retries before the proposer closes
     ReadIndexResponder readIndexResponder =
-        new ReadIndexResponder(ratis, clocks, leaderClock, commitNotifier, this::appliedFromLog);
+        new ReadIndexResponder(ratis, clocks, leaderClock, commitNotifier);
     Duration timeout = options.timing().barrier();
     ReadIndex readIndex =
         new ReadIndex(admission.identity(), readIndexResponder, ratis, peers, timeout.dividedBy(2));
@@ -313,27 +312,13 @@ public final class ReplicaAssembly {
     return checkpoint(target);
   }
 
-  private OptionalLong appliedFromLog() {
-    return checkpointFetcher.isInProgress()
-        ? OptionalLong.empty()
-        : OptionalLong.of(appliedIndex());
-  }
-
   private ProposalDispatcher newProposals(Duration proposalTimeout) {
     ClockGatedLeadership leadership = new ClockGatedLeadership(ratis, clocks);
     // The leader gives up first, so that the proposer learns that overload is the cause.
     Duration waitMax = proposalTimeout.multipliedBy(4).dividedBy(5);
     LocalLogAppender log = new LocalLogAppender(ratis.server(), ratis.group());
     return new ProposalDispatcher(
-        FlowControl.create(
-            log,
-            leadership,
-            admission.identity(),
-            peers,
-            heartbeats,
-            this::appliedIndex,
-            waitMax,
-            timer),
+        FlowControl.create(log, leadership, peers, heartbeats, this::appliedIndex, waitMax, timer),
         leadership,
         peers,
         timer,

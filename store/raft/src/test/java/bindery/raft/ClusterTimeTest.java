@@ -148,7 +148,6 @@ class ClusterTimeTest {
               FlowControl.create(
                   new LocalLogAppender(ratis.server(), ratis.group()),
                   leadership,
-                  cluster.get("n1").parts().admission.identity(),
                   peers,
                   cluster.get("n1").parts().heartbeats,
                   () -> cluster.get("n1").store().applied().index(),

@@ -65,7 +65,6 @@ public final class PeerClient implements AutoCloseable {
 
   private final ManagedChannel channel;
   private final ReadIndexSender readIndexes;
-  private final ReadIndexSender polls;
   private final Duration heartbeatInterval;
   private final AtomicInteger connectedTimeouts = new AtomicInteger();
   private final AtomicInteger connectingTimeouts = new AtomicInteger();
@@ -99,7 +98,6 @@ public final class PeerClient implements AutoCloseable {
             .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) connectTimeout.toMillis())
             .build();
     readIndexes = new ReadIndexSender(channel);
-    polls = new ReadIndexSender(channel);
   }
 
   public boolean isConnected() {
@@ -137,7 +135,6 @@ public final class PeerClient implements AutoCloseable {
             : connectingTimeouts.incrementAndGet() % CONNECTING_TIMEOUTS_MAX == 0)) {
       channel.enterIdle();
       readIndexes.reset();
-      polls.reset();
       cancelUnansweredProposals();
     }
   }
@@ -178,20 +175,7 @@ public final class PeerClient implements AutoCloseable {
    */
   public CompletableFuture<ReadIndexReply> readIndex(
       ReadIndexRequest request, TimeoutQueue timeouts) {
-    return send(readIndexes, request, timeouts);
-  }
-
-  /**
-   * Sends a request like {@link #readIndex}, but on another stream. A timeout ends all requests of
-   * its stream, so queries and flow control must not share one.
-   */
-  CompletableFuture<ReadIndexReply> poll(ReadIndexRequest request, TimeoutQueue timeouts) {
-    return send(polls, request, timeouts);
-  }
-
-  private CompletableFuture<ReadIndexReply> send(
-      ReadIndexSender sender, ReadIndexRequest request, TimeoutQueue timeouts) {
-    return sender.send(
+    return readIndexes.send(
         request,
         timeouts,
         () ->

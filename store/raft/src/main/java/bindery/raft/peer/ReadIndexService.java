@@ -32,15 +32,6 @@ public final class ReadIndexService implements ServerCallExecutorSupplier {
     self = admission.identity();
   }
 
-  /** Returns the request that {@code sender} sends to a member. */
-  public static ReadIndexRequest request(Identity sender, String member) {
-    return ReadIndexRequest.newBuilder()
-        .setCluster(sender.getCluster())
-        .setNode(member)
-        .setCaller(sender.getNode())
-        .build();
-  }
-
   /**
    * Starts to answer requests.
    *

@@ -4,7 +4,6 @@ import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
 import bindery.log.v1.Command;
 import bindery.model.Timings;
-import bindery.peer.v1.Identity;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.raft.model.FlowControlStatus;
@@ -94,7 +93,6 @@ public final class FlowControl implements AutoCloseable {
   public static FlowControl create(
       LocalLogAppender log,
       Leadership leadership,
-      Identity self,
       Peers peers,
       PeerHeartbeats heartbeats,
       LongSupplier appliedIndex,
@@ -102,7 +100,7 @@ public final class FlowControl implements AutoCloseable {
       BackgroundRunner timer) {
     ExecutorService thread =
         Executors.newSingleThreadExecutor(new DaemonThreads("raft-propose-" + peers.self()));
-    FollowerPoller poller = new FollowerPoller(self, peers, heartbeats, thread);
+    FollowerPoller poller = new FollowerPoller(peers, heartbeats, thread);
     return new FlowControl(
         log::append,
         leadership,

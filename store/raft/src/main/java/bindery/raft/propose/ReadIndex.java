@@ -3,10 +3,10 @@ package bindery.raft.propose;
 import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.ReadIndexReply;
+import bindery.peer.v1.ReadIndexRequest;
 import bindery.raft.model.Leadership;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.Peers;
-import bindery.raft.peer.ReadIndexService;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class ReadIndex {
         (name, client) -> {
           var unused =
               client
-                  .readIndex(ReadIndexService.request(self, name), timeouts)
+                  .readIndex(requestFor(name), timeouts)
                   .whenComplete(
                       (reply, failure) -> {
                         if (failure == null) {
@@ -75,6 +75,14 @@ public final class ReadIndex {
                       });
         });
     return proof.outcome();
+  }
+
+  private ReadIndexRequest requestFor(String node) {
+    return ReadIndexRequest.newBuilder()
+        .setCluster(self.getCluster())
+        .setNode(node)
+        .setCaller(self.getNode())
+        .build();
   }
 
   private List<String> membersToQuery(boolean isLeader) {

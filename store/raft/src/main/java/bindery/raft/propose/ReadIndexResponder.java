@@ -8,7 +8,6 @@ import bindery.raft.ratis.RatisServer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -16,9 +15,8 @@ import org.apache.ratis.server.RaftConfiguration;
 
 /**
  * Builds this node's reply to a {@link ReadIndex} request. The reply has the term and, on a leader
- * that knows the time, the commit index, the voters and the cluster time. Another member adds its
- * applied index, for the leader's flow control. A leader also pushes its commit index to the
- * followers, since the requester waits to apply it.
+ * that knows the time, the commit index, the voters and the cluster time. A leader also pushes its
+ * commit index to the followers, since the requester waits to apply it.
  *
  * <p>Thread-safe. Runs on network threads, so it takes neither the lock of the Ratis server nor
  * that of its log, which are held during disk writes.
@@ -28,24 +26,16 @@ public final class ReadIndexResponder implements Supplier<Optional<ReadIndexRepl
   private final MemberClocks clocks;
   private final LeaderClock clock;
   private final CommitIndexNotifier commitNotifier;
-  private final Supplier<OptionalLong> appliedIndex;
 
-  /**
-   * Creates the responder.
-   *
-   * @param appliedIndex empty while the node fetches a checkpoint; must not block
-   */
   public ReadIndexResponder(
       RatisServer ratis,
       MemberClocks clocks,
       LeaderClock clock,
-      CommitIndexNotifier commitNotifier,
-      Supplier<OptionalLong> appliedIndex) {
+      CommitIndexNotifier commitNotifier) {
     this.ratis = ratis;
     this.clocks = clocks;
     this.clock = clock;
     this.commitNotifier = commitNotifier;
-    this.appliedIndex = appliedIndex;
   }
 
   /** Returns the current reply, or empty while Ratis is not running. */
@@ -57,7 +47,6 @@ public final class ReadIndexResponder implements Supplier<Optional<ReadIndexRepl
     long term = ratis.term();
     ReadIndexReply.Builder reply = ReadIndexReply.newBuilder().setTerm(term);
     if (!ratis.isLeaderReady() || !clocks.isKnown()) {
-      appliedIndex.get().ifPresent(reply::setAppliedIndex);
       return Optional.of(reply.build());
     }
     long committed = ratis.log().getLastCommittedIndex();
