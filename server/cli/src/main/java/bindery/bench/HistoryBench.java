@@ -31,6 +31,12 @@ import picocli.CommandLine.Spec;
 /**
  * Implements {@code bindery bench history}, which measures what lease history costs the feed, and
  * how lookups and disk use grow with it. Each comparison alternates between two stores.
+ *
+ * <p>For the cost, both stores apply the same entries, and the CPU time of applying is compared. A
+ * tenth of the updates are releases, and nearly as many are new grants. A lookup's time is the
+ * median of 2,001 lookups of a random prefix with ten periods. A record's size is that of the
+ * history column family's files, divided by the records. Each record has an address, a prefix and
+ * relay data.
  */
 @picocli.CommandLine.Command(
     name = "history",

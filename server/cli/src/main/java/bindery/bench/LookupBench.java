@@ -27,7 +27,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** Implements {@code bindery bench lookup}, which times full scans directly on a store. */
+/**
+ * Implements {@code bindery bench lookup}, which times full scans directly on a store. A search's
+ * time is the median of its runs. The relay list and the export run once, and the export sends
+ * nothing.
+ */
 @Command(
     name = "lookup",
     description =
