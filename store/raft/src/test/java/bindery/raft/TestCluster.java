@@ -287,6 +287,10 @@ public final class TestCluster implements AutoCloseable {
     return DirectoryMarker.read(dataDirectory).orElseThrow();
   }
 
+  public static boolean isAdmitted(Replica replica) {
+    return replica.parts().admission.isAdmitted();
+  }
+
   public static Command barrier() {
     return Command.newBuilder().setLevel(1).setBarrier(Barrier.getDefaultInstance()).build();
   }

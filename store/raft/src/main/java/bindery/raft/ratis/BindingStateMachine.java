@@ -331,10 +331,25 @@ public final class BindingStateMachine extends BaseStateMachine {
   @Override
   public CompletableFuture<TermIndex> notifyInstallSnapshotFromLeader(
       RoleInfoProto role, TermIndex firstInLog) {
+    // A leader that has restarted an appender sends a notification although it has the whole log.
+    // Before the first commit, a checkpoint would be empty. Ratis never finishes installing such a
+    // one, and rejects all entries meanwhile.
+    if (firstInLog.getIndex() == 0 && isVoter()) {
+      return CompletableFuture.completedFuture(null); // tells Ratis that there is no snapshot
+    }
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
     return listener
         .onCheckpointNeeded(leader, firstInLog.getIndex() - 1)
         .thenApply(position -> TermIndex.valueOf(position.term(), position.index()));
+  }
+
+  // A joining node is a learner. A checkpoint brings it up to date sooner than a long log.
+  private boolean isVoter() {
+    try {
+      return getServer().join().getDivision(getGroupId()).getRaftConf().getPeer(getId()) != null;
+    } catch (IOException e) {
+      return false; // Ratis is stopping
+    }
   }
 
   /**

@@ -9,6 +9,7 @@ import bindery.raft.TestCluster;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.Peers;
+import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.CheckpointProvider;
 import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.DirectoryMarker;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,6 +68,44 @@ public class CheckpointFetcherTest {
             .until(() -> TestCluster.links(cluster.get(LAGGING)).contains("before"));
         assertCaughtUp(cluster, writer.stop());
       }
+    }
+  }
+
+  // A leader sends this notification after it has restarted a follower's appender. If that happens
+  // before its first commit, the stores are empty, and Ratis cannot install an empty checkpoint.
+  @Test
+  @Tag("slow")
+  void notification_beforeTheFirstEntry_memberCatchesUpFromTheLog(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3)) {
+      cluster.with(
+          options ->
+              options.identity().node().equals("n3")
+                  ? options
+                  : TestCluster.withElectionTimeout(Duration.ofMinutes(10), options));
+      Replica first = cluster.start("n1");
+      Replica notified = cluster.start("n2");
+      for (Replica replica : List.of(first, notified)) {
+        await().atMost(TestCluster.TIMEOUT).until(() -> TestCluster.isAdmitted(replica));
+      }
+      RatisServer ratis = notified.parts().ratis;
+      InstallSnapshotRequestProto.Builder notification = InstallSnapshotRequestProto.newBuilder();
+      notification
+          .getServerRequestBuilder()
+          .setRequestorId(ByteString.copyFromUtf8("n1"))
+          .setReplyId(ByteString.copyFromUtf8("n2"))
+          .getRaftGroupIdBuilder()
+          .setId(ratis.group().toByteString());
+      notification.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setIndex(0);
+
+      var unused = ratis.server().installSnapshot(notification.build());
+      CheckpointFetcher fetcher = notified.parts().checkpointFetcher;
+      await()
+          .atMost(TestCluster.TIMEOUT)
+          .until(() -> !fetcher.isInProgress() || fetcher.overdueIndex().isPresent());
+      cluster.start("n3");
+
+      cluster.awaitApplied(0);
     }
   }
 
