@@ -307,7 +307,12 @@ final class InstallRun {
     await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains("3fff:0:a00::/56"));
     kea.checkSystemdServices();
     kea.checkWatchdog();
+    SystemdContainer host = machines.get("admin");
+    String directories = " /var/lib/bindery /etc/bindery/tls";
+    host.runChecked("chmod 710" + directories);
     kea.checkUpgrade(NEXT);
+    assertThat(host.runChecked("stat -c %a" + directories).lines()).containsExactly("710", "710");
+    kea.checkPolicy(NEXT);
     backups.checkTimerIsActive();
     kea.addLease("3fff:0:b00::");
     await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains("3fff:0:b00::/56"));

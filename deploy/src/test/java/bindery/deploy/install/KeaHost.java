@@ -31,7 +31,7 @@ final class KeaHost {
         "hooks-libraries": [ { "library": "$hooks/libdhcp_lease_cmds.so" },
           { "library": "$hooks/libdhcp_ha.so", "parameters": { "high-availability": [ {
             "this-server-name": "kea2", "mode": "passive-backup",
-            "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true, "http-client-threads": 16 },
+            "multi-threading": { "enable-multi-threading": true, "http-dedicated-listener": true },
             "peers": [ { "name": "kea2", "url": "http://127.0.0.1:8005/", "role": "primary" },
               { "name": "bindery", "url": "http://127.0.0.1:8765/", "role": "backup" } ] } ] } } ],
         "subnet6": [ { "id": 1, "subnet": "2001:db8:a::/64" } ] } }
@@ -171,6 +171,25 @@ final class KeaHost {
       assertThat(property(FEEDERS.get(i), "ActiveState")).isEqualTo("active");
       assertThat(property(FEEDERS.get(i), "MainPID")).isNotEqualTo(before.get(i));
     }
+  }
+
+  /** Checks that a policy for one feeder holds for that feeder, and not for the other. */
+  void checkPolicy(String deb) {
+    String forbidden = FEEDERS.get(0);
+    String other = FEEDERS.get(1);
+    String unit = property(forbidden, "Id");
+    String forbiddenProcess = property(forbidden, "MainPID");
+    String otherProcess = property(other, "MainPID");
+
+    ServicePolicy.runForbidding(machine, "stop", unit, "dpkg -i " + deb);
+    assertThat(property(forbidden, "MainPID")).isEqualTo(forbiddenProcess);
+    assertThat(property(other, "MainPID")).isNotIn(otherProcess, "0");
+
+    assertThat(ServicePolicy.runForbidding(machine, "start", unit, "dpkg -i " + deb))
+        .contains("systemctl restart " + unit);
+    assertThat(property(forbidden, "ActiveState")).isEqualTo("inactive");
+    assertThat(property(other, "ActiveState")).isEqualTo("active");
+    machine.runChecked("systemctl start " + unit);
   }
 
   private String property(String feeder, String name) {

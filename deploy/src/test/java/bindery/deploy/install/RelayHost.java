@@ -57,10 +57,22 @@ final class RelayHost {
     machine.runChecked("systemctl disable " + SERVICE + " && dpkg -i " + deb);
     assertThat(property("ActiveState")).as("although it is not enabled").isEqualTo("active");
     machine.runChecked("systemctl enable " + SERVICE);
+    checkPolicy(deb);
 
     machine.runChecked("systemctl stop " + SERVICE);
     assertThat(property("Result")).isEqualTo("success");
     assertThat(routes()).as("once it was stopped").contains(prefix);
+  }
+
+  private void checkPolicy(String deb) {
+    String unit = SERVICE + ".service";
+    String process = property("MainPID");
+    ServicePolicy.runForbidding(machine, "stop", unit, "dpkg -i " + deb);
+    assertThat(property("MainPID")).as("if it must not be stopped").isEqualTo(process);
+    assertThat(ServicePolicy.runForbidding(machine, "start", unit, "dpkg -i " + deb))
+        .contains("systemctl restart " + unit);
+    assertThat(property("ActiveState")).as("if it must not be started").isEqualTo("inactive");
+    machine.runChecked("systemctl start " + unit);
   }
 
   void purge() {
