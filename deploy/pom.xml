@@ -166,7 +166,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Installs the modules into a scratch repository, and builds two projects against it as a user would. -->
+        <!-- Installs the modules into a scratch repository, and builds the project in src/it against it as a user would. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-invoker-plugin</artifactId>
         <version>3.9.1</version>
@@ -176,20 +176,6 @@
             <goals><goal>install</goal><goal>run</goal></goals>
             <configuration>
               <skipInstallation>${skipTests}</skipInstallation>
-              <skipInvocation>${skipTests}</skipInvocation>
-              <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
-              <projectsDirectory>examples</projectsDirectory>
-              <cloneProjectsTo>${project.build.directory}/examples</cloneProjectsTo>
-              <settingsFile>src/it/settings.xml</settingsFile>
-              <mergeUserSettings>true</mergeUserSettings>
-              <goals><goal>compile</goal></goals>
-            </configuration>
-          </execution>
-          <execution>
-            <id>released-coordinates</id>
-            <phase>pre-integration-test</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
               <skipInvocation>${skipTests}</skipInvocation>
               <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
               <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>

@@ -9,12 +9,25 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <exec.mainClass>LinkLeases</exec.mainClass>
+    <exec.classpathScope>compile</exec.classpathScope>
+    <bindery.version>@project.version@</bindery.version>
+    <!-- The package's jars. If you move this project, set the directory with -Dbindery.lib. -->
+    <bindery.lib>${basedir}/../../lib</bindery.lib>
   </properties>
   <dependencies>
     <dependency>
       <groupId>bindery</groupId>
       <artifactId>bindery-client</artifactId>
-      <version>@project.version@</version>
+      <version>${bindery.version}</version>
+      <scope>system</scope>
+      <systemPath>${bindery.lib}/bindery-client-${bindery.version}.jar</systemPath>
+    </dependency>
+    <dependency>
+      <groupId>bindery</groupId>
+      <artifactId>bindery-model</artifactId>
+      <version>${bindery.version}</version>
+      <scope>system</scope>
+      <systemPath>${bindery.lib}/bindery-model-${bindery.version}.jar</systemPath>
     </dependency>
   </dependencies>
   <build>

@@ -6,7 +6,7 @@
   <version>1.0</version>
   <packaging>pom</packaging>
   <description>Each module depends on one released artifact, and uses the public types that it has always supplied.</description>
-  <modules><module>proto</module><module>store</module><module>server</module></modules>
+  <modules><module>proto</module><module>store</module><module>server</module><module>client</module></modules>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>

@@ -505,9 +505,11 @@ final class DhcpServerFilesIT {
     assertThat(failed.err()).contains("QueryFailedException");
     assertThat(failed.exitCode()).isEqualTo(1);
 
-    // Maven has built examples/java against the artifacts in target/repository.
-    assertThat(Path.of("examples/java/src/main/java/LinkLeases.java"))
-        .hasContent(codeBlocks("api/java.md", "java").get(0));
+    CommandResult withMaven = runExampleWithMaven();
+    assertThat(withMaven.out()).as(withMaven.err()).contains(found.out());
+    assertThat(withMaven.exitCode()).isZero();
+
+    // The build has installed the artifacts in target/repository.
     String version = program.runSuccessfully("--version").out().strip().split(" ", -1)[1];
     for (List<Path> jars :
         List.of(
@@ -518,13 +520,36 @@ final class DhcpServerFilesIT {
                 program.lib().resolve("server-" + version + ".jar"),
                 program.lib().resolve("store-" + version + ".jar")))) {
       String classPath =
-          Stream.concat(jars.stream(), Stream.of(Path.of("target/examples/java/target/classes")))
+          Stream.concat(jars.stream(), Stream.of(directory.resolve("examples/java/target/classes")))
               .map(path -> path.toAbsolutePath().toString())
               .collect(Collectors.joining(":"));
       CommandResult built =
           execute("java", "-cp", classPath, "LinkLeases", leasequery, "2001:db8:a::1");
       assertThat(built.out()).as(built.err()).isEqualTo(found.out());
     }
+  }
+
+  // Runs the documented command outside the checkout. The local repository has Maven's plugins,
+  // because the test has no network, but none of Bindery's artifacts.
+  private static CommandResult runExampleWithMaven() throws IOException, InterruptedException {
+    execute("cp", "-r", program.home().resolve("examples").toString(), "examples");
+    Files.createSymbolicLink(directory.resolve("lib"), program.lib().toAbsolutePath());
+    assertThat(directory.resolve("examples/java/src/main/java/LinkLeases.java"))
+        .hasContent(codeBlocks("api/java.md", "java").get(0));
+    Path repository = Files.createDirectory(directory.resolve("repository"));
+    try (Stream<Path> groups = Files.list(Path.of(System.getProperty("localRepository")))) {
+      for (Path group : groups.filter(path -> !path.endsWith("bindery")).toList()) {
+        Files.createSymbolicLink(repository.resolve(group.getFileName()), group);
+      }
+    }
+    String command =
+        codeBlocks("api/java.md", "sh").stream()
+            .filter(block -> block.startsWith("mvn "))
+            .findFirst()
+            .orElseThrow()
+            .strip()
+            .replace("n1:547", leasequery);
+    return execute("sh", "-c", command + " --offline -Dmaven.repo.local=" + repository);
   }
 
   private static Path installedJar(String artifact, String version) {
