@@ -59,8 +59,9 @@ public final class HaRelationship {
   }
 
   /**
-   * Opens the HA listener, which Kea 2.2 does not do by default, and sends updates on as many
-   * connections as docs/kea.md sets. It needs {@link KeaConfig#multiThreaded}.
+   * Opens the HA listener, which Kea 2.2 does not do by default, and sends updates on 16
+   * connections. That is the most that the manual advises, and lets updates overtake each other. It
+   * needs {@link KeaConfig#multiThreaded}.
    *
    * @param threads the listener's threads; 0 for as many as the server has
    */
