@@ -30,6 +30,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -45,6 +46,7 @@ public final class EveryField {
   private static final int INFINITE = -1; // 0xffffffff seconds
   private static final int YEARS = (int) 3_000_000_000L; // seconds, unsigned: 95 years
   private static final int TIMEOUT_SECONDS = 60;
+  private static final Duration SLOW_CLOCK = Duration.ofHours(1);
 
   private final String source;
   private final int number;
@@ -67,6 +69,7 @@ public final class EveryField {
       EveryField feeder = new EveryField(arguments[1], Integer.parseInt(arguments[2]));
       feeder.feed(channel);
       feeder.feedFromTwoHosts(channel);
+      feeder.moveToSlowHost(channel);
     } finally {
       channel.shutdownNow();
     }
@@ -160,6 +163,35 @@ public final class EveryField {
     send(channel, successor.clearTakesOver(), 0, List.of(leases.get(3)));
   }
 
+  /**
+   * Feeds a third source, whose name passes to a guest on another host with a slow clock. The first
+   * host stays away, and a second guest reconnects.
+   */
+  private void moveToSlowHost(ManagedChannel channel) throws Exception {
+    Open owner =
+        Open.newBuilder()
+            .setSource(source + "-moved")
+            .setFeeder("owner")
+            .setMode(Open.Mode.LONG_RUNNING)
+            .setEpoch(1)
+            .setHost(1)
+            .build();
+    Item begin = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
+    Item end = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+    send(channel, owner.toBuilder(), 0, List.of(begin, item(granted(31)), end, coverage()));
+
+    Open.Builder slow = owner.toBuilder().setFeeder("owner.slow").setGuestOf("owner").setHost(2);
+    send(channel, slow, 0, List.of(item(granted(32))), SLOW_CLOCK);
+    Open.Builder other = owner.toBuilder().setFeeder("owner.other").setGuestOf("owner").setHost(3);
+    send(channel, other, 0, List.of(item(granted(33))));
+    send(channel, other, 0, List.of(item(granted(34))));
+
+    Open.Builder successor =
+        owner.toBuilder().setEpoch(2).setHost(2).setInstance(1).setTakesOver(true);
+    successor.getGuestIdentityBuilder().setName(slow.getFeeder());
+    send(channel, successor, 0, List.of(begin), SLOW_CLOCK);
+  }
+
   private static void awaitHold(ManagedChannel channel, String source) {
     Deadline deadline = Deadline.after(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     while (!deadline.isExpired()) {
@@ -180,6 +212,12 @@ public final class EveryField {
   /** Sends one batch in a new session, and expects that this many items are not accepted. */
   private static void send(ManagedChannel channel, Open.Builder open, int refused, List<Item> items)
       throws Exception {
+    send(channel, open, refused, items, Duration.ofMillis(1_500));
+  }
+
+  private static void send(
+      ManagedChannel channel, Open.Builder open, int refused, List<Item> items, Duration clockLag)
+      throws Exception {
     BlockingClientCall<FeedRequest, FeedResponse> stream =
         FeedGrpc.newBlockingV2Stub(channel)
             .withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -192,7 +230,7 @@ public final class EveryField {
                 Batch.newBuilder()
                     .setFirstSequence(last + 1)
                     .addAllItems(items)
-                    .setSourceClockMillis(System.currentTimeMillis() - 1_500))
+                    .setSourceClockMillis(System.currentTimeMillis() - clockLag.toMillis()))
             .build());
     Ack ack = stream.read().getAck();
     stream.halfClose();
