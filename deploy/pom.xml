@@ -126,6 +126,8 @@
               <appendAssemblyId>false</appendAssemblyId>
               <attach>false</attach>
               <tarLongFileMode>posix</tarLongFileMode>
+              <!-- The Java example has its own Maven properties, which filtering must keep. -->
+              <delimiters><delimiter>@</delimiter></delimiters>
               <descriptors><descriptor>src/assembly/package.xml</descriptor></descriptors>
             </configuration>
           </execution>

@@ -22,9 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class PackagedDocsIT {
   private static final Pattern LINK = Pattern.compile("]\\((?!https?:)([^)#\\s]+)(?:#[^)]*)?\\)");
 
-  /** Matches directories, tools and tests of the source tree. */
+  /** Matches directories, tools and tests of the source tree. The package has one Maven project. */
   private static final Pattern SOURCE_TREE_REFERENCE =
-      Pattern.compile("\\bdeploy/|\\bsrc/|\\bmvn |<!-- /?sources|\\b[A-Z]\\w*[a-z](?:Test|IT)\\b");
+      Pattern.compile(
+          "\\bdeploy/|\\bsrc/|\\bmvn (?!-q -f examples/java )|<!-- /?sources|\\b[A-Z]\\w*[a-z](?:Test|IT)\\b");
 
   @TempDir private static Path directory = Path.of("");
 
