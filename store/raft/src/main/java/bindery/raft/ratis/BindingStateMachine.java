@@ -335,7 +335,7 @@ public final class BindingStateMachine extends BaseStateMachine {
     // Before the first commit, a checkpoint would be empty. Ratis never finishes installing such a
     // one, and rejects all entries meanwhile.
     if (firstInLog.getIndex() == 0 && isVoter()) {
-      return CompletableFuture.completedFuture(null); // tells Ratis that there is no snapshot
+      return CompletableFuture.completedFuture(null); // null means that there is no snapshot
     }
     String leader = role.getFollowerInfo().getLeaderInfo().getId().getId().toStringUtf8();
     return listener
