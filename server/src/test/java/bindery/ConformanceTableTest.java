@@ -75,7 +75,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 29),
-                ids("E", 1, 96))
+                ids("E", 1, 97))
             .flatMap(stream -> stream)
             .toList();
 
