@@ -138,7 +138,7 @@ final class InstallRun {
   }
 
   private static String property(SystemdContainer node, String name) {
-    return node.runChecked("systemctl show --value -p " + name + " bindery").strip();
+    return node.property("bindery", name);
   }
 
   private static String query(SystemdContainer node) {
@@ -166,8 +166,7 @@ final class InstallRun {
     await().atMost(TIMEOUT).until(() -> property(node, "ActiveState").equals("active"));
     await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
 
-    node.runChecked("systemctl stop bindery");
-    assertThat(property(node, "Result")).isEqualTo("success");
+    node.checkCleanStop("bindery");
     assertThat(node.runChecked("journalctl -u bindery -o cat")).contains("event=stopped node=n1");
     node.runChecked("systemctl start bindery");
 

@@ -124,8 +124,7 @@ final class KeaHost {
       await().atMost(TIMEOUT).until(() -> property(feeder, "NRestarts").equals("1"));
       await().atMost(TIMEOUT).until(() -> property(feeder, "ActiveState").equals("active"));
 
-      machine.runChecked("systemctl stop " + feeder);
-      assertThat(property(feeder, "Result")).as(feeder).isEqualTo("success");
+      machine.checkCleanStop(feeder);
 
       // A permanent error must not cause a restart.
       machine.runChecked("echo BINDERY_TIMEOUT=soon > /etc/default/bindery-kea-kea2");
@@ -193,7 +192,7 @@ final class KeaHost {
   }
 
   private String property(String feeder, String name) {
-    return machine.runChecked("systemctl show --value -p " + name + " " + feeder).strip();
+    return machine.property(feeder, name);
   }
 
   /** Purges the package and checks that nothing of the feeders remains. */

@@ -21,7 +21,7 @@ final class RelayHost {
   }
 
   private String property(String name) {
-    return machine.runChecked("systemctl show --value -p " + name + " " + SERVICE).strip();
+    return machine.property(SERVICE, name);
   }
 
   /**
@@ -59,8 +59,7 @@ final class RelayHost {
     machine.runChecked("systemctl enable " + SERVICE);
     checkPolicy(deb);
 
-    machine.runChecked("systemctl stop " + SERVICE);
-    assertThat(property("Result")).isEqualTo("success");
+    machine.checkCleanStop(SERVICE);
     assertThat(routes()).as("once it was stopped").contains(prefix);
   }
 

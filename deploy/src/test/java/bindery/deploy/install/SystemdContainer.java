@@ -1,5 +1,6 @@
 package bindery.deploy.install;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.network.NetworkNamespace;
@@ -235,5 +236,25 @@ final class SystemdContainer {
                   run("journalctl -u bindery -n 40 --no-pager").output()));
     }
     return result.output();
+  }
+
+  String property(String unit, String property) {
+    return runChecked("systemctl show --value -p " + property + " " + unit).strip();
+  }
+
+  /**
+   * Stops a service of Bindery, and checks that systemd reports success.
+   *
+   * <p>A service of type exec is active before Java has started. If SIGTERM arrives while Java 17
+   * initializes its modules, the JVM can exit with 1 ("InternalError: Bad level: 2") before it runs
+   * any of the program. So this method first waits for the thread that writes the program's log.
+   */
+  void checkCleanStop(String unit) {
+    String threads = "/proc/" + property(unit, "MainPID") + "/task/*/comm";
+    await().atMost(BOOT_TIMEOUT).until(() -> run("grep -qx log " + threads).exit() == 0);
+    runChecked("systemctl stop " + unit);
+    assertThat(property(unit, "Result"))
+        .as(() -> run("systemctl status --no-pager --full -n 40 " + unit).output())
+        .isEqualTo("success");
   }
 }
