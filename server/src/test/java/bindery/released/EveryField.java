@@ -47,6 +47,10 @@ public final class EveryField {
   private static final int YEARS = (int) 3_000_000_000L; // seconds, unsigned: 95 years
   private static final int TIMEOUT_SECONDS = 60;
   private static final Duration SLOW_CLOCK = Duration.ofHours(1);
+  private static final Item BEGIN_SYNC =
+      Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
+  private static final Item END_SYNC =
+      Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
 
   private final String source;
   private final int number;
@@ -130,20 +134,12 @@ public final class EveryField {
    * resync puts leases on hold. One of them returns.
    */
   private void feedFromTwoHosts(ManagedChannel channel) throws Exception {
-    Open owner =
-        Open.newBuilder()
-            .setSource(source + "-hosts")
-            .setFeeder("owner")
-            .setMode(Open.Mode.LONG_RUNNING)
-            .setEpoch(1)
-            .build();
-    Item begin = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
-    Item end = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
+    Open owner = ownerOf(source + "-hosts").build();
     List<Item> leases = new ArrayList<>();
     for (int client = 21; client <= 26; client++) {
       leases.add(item(granted(client)));
     }
-    send(channel, owner.toBuilder(), 0, List.of(begin, leases.get(0), end, coverage()));
+    send(channel, owner.toBuilder(), 0, List.of(BEGIN_SYNC, leases.get(0), END_SYNC, coverage()));
     send(channel, owner.toBuilder(), 0, leases.subList(1, leases.size()));
 
     send(
@@ -158,38 +154,40 @@ public final class EveryField {
             item(exchange(28).setCltt(CLTT + 10).addLeases(granted(23).getLeases(0)))));
 
     Open.Builder successor = owner.toBuilder().setEpoch(2).setTakesOver(true);
-    send(channel, successor, 0, List.of(begin, leases.get(1), leases.get(2), end));
+    send(channel, successor, 0, List.of(BEGIN_SYNC, leases.get(1), leases.get(2), END_SYNC));
     awaitHold(channel, owner.getSource());
     send(channel, successor.clearTakesOver(), 0, List.of(leases.get(3)));
   }
 
   /**
    * Feeds a third source, whose name passes to a guest on another host with a slow clock. The first
-   * host stays away, and a second guest reconnects.
+   * host stays away. A second guest reconnects, and is then replaced by a third.
    */
   private void moveToSlowHost(ManagedChannel channel) throws Exception {
-    Open owner =
-        Open.newBuilder()
-            .setSource(source + "-moved")
-            .setFeeder("owner")
-            .setMode(Open.Mode.LONG_RUNNING)
-            .setEpoch(1)
-            .setHost(1)
-            .build();
-    Item begin = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
-    Item end = Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
-    send(channel, owner.toBuilder(), 0, List.of(begin, item(granted(31)), end, coverage()));
+    Open owner = ownerOf(source + "-moved").setHost(1).build();
+    // The store keeps a former host only if its source has the first binding of a link.
+    Exchange.Builder first = granted(31).setClient(exchange(0).getClient());
+    send(channel, owner.toBuilder(), 0, List.of(BEGIN_SYNC, item(first), END_SYNC, coverage()));
 
     Open.Builder slow = owner.toBuilder().setFeeder("owner.slow").setGuestOf("owner").setHost(2);
     send(channel, slow, 0, List.of(item(granted(32))), SLOW_CLOCK);
     Open.Builder other = owner.toBuilder().setFeeder("owner.other").setGuestOf("owner").setHost(3);
     send(channel, other, 0, List.of(item(granted(33))));
-    send(channel, other, 0, List.of(item(granted(34))));
+    send(channel, other, 0, List.of(item(granted(34)), item(first.setCltt(CLTT + 10))));
+    send(channel, other.setFeeder("owner.restarted"), 0, List.of(item(first.setCltt(CLTT + 20))));
 
     Open.Builder successor =
         owner.toBuilder().setEpoch(2).setHost(2).setInstance(1).setTakesOver(true);
     successor.getGuestIdentityBuilder().setName(slow.getFeeder());
-    send(channel, successor, 0, List.of(begin), SLOW_CLOCK);
+    send(channel, successor, 0, List.of(BEGIN_SYNC), SLOW_CLOCK);
+  }
+
+  private static Open.Builder ownerOf(String source) {
+    return Open.newBuilder()
+        .setSource(source)
+        .setFeeder("owner")
+        .setMode(Open.Mode.LONG_RUNNING)
+        .setEpoch(1);
   }
 
   private static void awaitHold(ManagedChannel channel, String source) {
