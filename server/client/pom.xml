@@ -48,7 +48,7 @@
             <phase>package</phase>
             <goals><goal>cmp</goal></goals>
             <configuration>
-              <oldVersions><configurationFile><path>${project.basedir}/src/baseline/ebf686e4.jar</path></configurationFile></oldVersions>
+              <oldVersions><configurationFile><path>${project.basedir}/src/baseline/a20f1645.jar</path></configurationFile></oldVersions>
               <newVersions>
                 <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../proto/model/target/bindery-model-${project.version}.jar</path></configurationFile>

@@ -179,7 +179,8 @@ public final class EveryField {
     Open.Builder successor =
         owner.toBuilder().setEpoch(2).setHost(2).setInstance(1).setTakesOver(true);
     successor.getGuestIdentityBuilder().setName(slow.getFeeder());
-    send(channel, successor, 0, List.of(BEGIN_SYNC), SLOW_CLOCK);
+    // Its clock is correct by now, because ReleasedDataTest reports such a clock for each source.
+    send(channel, successor, 0, List.of(BEGIN_SYNC));
   }
 
   private static Open.Builder ownerOf(String source) {

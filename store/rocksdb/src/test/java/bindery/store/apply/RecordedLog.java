@@ -36,6 +36,7 @@ record RecordedLog(
     Digests digests) {
   static final String RELEASE_0_6_0 = "released-logs-0.6.0.gz";
   static final String RELEASE_0_8_0 = "released-logs-0.8.0.gz";
+  static final String RELEASE_0_9_0 = "released-logs-0.9.0.gz";
   private static final String SUMMARY_COLUMN = "summary";
   private static final int SUMMARY_HEADER_SIZE = 1 + 4 * Integer.BYTES;
 

@@ -11,7 +11,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class ReleasedRulesLong {
   @ParameterizedTest
-  @CsvSource({RecordedLog.RELEASE_0_6_0 + ", 2000", RecordedLog.RELEASE_0_8_0 + ", 500"})
+  @CsvSource({
+    RecordedLog.RELEASE_0_6_0 + ", 2000",
+    RecordedLog.RELEASE_0_8_0 + ", 500",
+    RecordedLog.RELEASE_0_9_0 + ", 500"
+  })
   void allRecordedLogs_giveTheReleasedOutput(String recording, int count, @TempDir Path directory)
       throws IOException {
     RecordedLog.forEach(

@@ -14,7 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 final class ReleasedRulesTest {
   @ParameterizedTest
-  @CsvSource({RecordedLog.RELEASE_0_6_0 + ", 64", RecordedLog.RELEASE_0_8_0 + ", 32"})
+  @CsvSource({
+    RecordedLog.RELEASE_0_6_0 + ", 64",
+    RecordedLog.RELEASE_0_8_0 + ", 32",
+    RecordedLog.RELEASE_0_9_0 + ", 32"
+  })
   void recordedLogs_giveTheReleasedOutput(String recording, int count, @TempDir Path directory)
       throws IOException {
     // A store without a listener skips some work, which must change no row.
