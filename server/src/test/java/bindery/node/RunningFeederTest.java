@@ -236,11 +236,11 @@ final class RunningFeederTest {
         () -> assertThat(succeed("health")).containsIgnoringWhitespaces("is the guest " + guest));
 
     first.stop();
-    second.awaitOutput("resynced", 2).awaitOutput("link new", 1);
+    second.awaitOutput("resynced", 2);
 
     eventually(() -> assertThat(status().getWarningsList()).contains("sweep-held"));
     assertThat(guests()).isEmpty();
-    assertThat(succeed("link list")).contains(source + "/2");
+    eventually(() -> assertThat(succeed("link list")).contains(source + "/2"));
     awaitLeasesOnLink(4);
     succeed("source accept-sweep --yes " + source);
     awaitLeasesOnLink(3);
