@@ -116,6 +116,7 @@ final class GuestOffersTest {
     feedAsGuest("idle-copy", 1, 20, now - 60);
     feedAsGuest("tested-spare", 21, 40, afterArrival());
     feedAsGuest("production", 41, MANY_CLIENTS, now - 60);
+    awaitNextSecond();
     feedAsGuest("production", 41, 52, afterArrival());
 
     await().atMost(TIMEOUT).until(() -> check("production").getGuest().getMovedClients() == 12);
@@ -127,12 +128,20 @@ final class GuestOffersTest {
     return now + TIMEOUT.toSeconds();
   }
 
+  // The node reads a grant in the future as one of the current second. In the second of a guest's
+  // arrival, its search would find no later grant, and would keep that result for 30 s.
+  private static void awaitNextSecond() {
+    long second = Instant.now().getEpochSecond();
+    await().atMost(TIMEOUT).until(() -> Instant.now().getEpochSecond() > second);
+  }
+
   // The grants of a feeder that is not live are not counted, just as those from before level 10.
   @Test
   void quietOwnerWithOneLease_doesNotYield() throws Exception {
     feed(owner(), FeedOptions.DEFAULT, MANY_CLIENTS + 1, MANY_CLIENTS + 1, now);
     feed(owner(), FeedOptions.DEFAULT.asService(), 1, 0, now);
     feedAsGuest("guest", 1, MANY_CLIENTS, now - 60);
+    awaitNextSecond();
     feedAsGuest("guest", 1, 20, afterArrival());
 
     for (int step = 0; step < 4; step++) {
