@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -150,6 +151,7 @@ final class GuestOffersTest {
   }
 
   @Test
+  @Tag("slow")
   void fullSource_losesItsOldestGuestWithoutALiveLeaseOrAServedClient() throws Exception {
     feed(owner(), FeedOptions.DEFAULT.asService(), 1, 1, now - 60);
     feedAsGuest("has-served", 1, 1);

@@ -9,6 +9,7 @@ import bindery.simulator.judge.Scores;
 import bindery.simulator.judge.Story;
 import bindery.store.BindingStore;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -149,6 +150,7 @@ final class ScriptedDaysTest {
         "60 move 1 rebind; 600 stop-feeder B 99999",
         "60 spare copy warm; 240 kill-feeder A 99999; 300 stop-feeder B 30"
       })
+  @Tag("slow")
   void hostThatServesWithoutAFeeder_isWarnedAbout(String events) {
     Scores scores = play("kea-csv", events + "; 660 arrive 30; 660 arrive 31");
 
@@ -175,6 +177,7 @@ final class ScriptedDaysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kea-csv", "kea-ha"})
+  @Tag("slow")
   void sameDayTwice_hasTheSameStory(String setup) {
     String events =
         "60 spare copy warm; 120 move 1 rebind; 300 node-down 30; 450 failover power-off new-ports reload";

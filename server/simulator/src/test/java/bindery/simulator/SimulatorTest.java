@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,7 @@ final class SimulatorTest {
   }
 
   @Test
+  @Tag("slow")
   void shrink_printsADayThatTellAndReplayAccept() throws Exception {
     String day = SETTINGS + "; 30 reboot 1; 60 kill-feeder A 99999; 90 reload A";
     assertThat(run(day + " unfed-warned\n", "shrink")).as(errors()).isZero();

@@ -12,6 +12,7 @@ import bindery.v1.Exchange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +45,7 @@ final class TornRowTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"3fff:1:0:900::", "fd00:1::", "2001:db8:2345:600::", "2a02:3fff:0:fc00::"})
+  @Tag("slow")
   void cutAnywhereAfterTheAddress_givesTheWholeRowOrNoLease(String address) throws Exception {
     String whole = prefix(cell("address", address), cell("user_context", CONTEXT));
     Exchange expected = exchange(read(whole).get(0));
