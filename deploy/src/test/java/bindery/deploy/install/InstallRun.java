@@ -63,6 +63,7 @@ final class InstallRun {
     backups.checkRotationAndFailure();
     run.checkRenewal(firstStep(maintenance, "renewal"));
     run.checkReinstall();
+    run.checkTlsDirectoryRepair();
     run.checkRollingUpgrade(firstStep(DocCommands.read(docs.resolve("upgrade.md")), "upgrade"));
     run.checkRelayPackage();
     run.checkKeaFeeders(backups);
@@ -213,6 +214,21 @@ final class InstallRun {
     await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
     assertThat(node.runChecked("man --where bindery-node && zcat $(man --where bindery-node)"))
         .contains("leasequery");
+  }
+
+  // A running node survives losing access to its certificates, but a restarted one does not. So the
+  // package must restore that access before it restarts the node.
+  private void checkTlsDirectoryRepair() {
+    SystemdContainer node = machines.get("n1");
+    for (String mistake : List.of("chmod 0700", "chgrp root")) {
+      node.runChecked(mistake + " /etc/bindery/tls");
+      String output = node.runChecked("dpkg -i bindery_*_amd64.deb");
+      assertThat(property(node, "ActiveState")).as(mistake).isEqualTo("active");
+      assertThat(output).contains("the user bindery could not access /etc/bindery/tls");
+      assertThat(node.runChecked("stat -c '%a %U:%G' /etc/bindery/tls").strip())
+          .isEqualTo("750 root:bindery");
+      await().atMost(TIMEOUT).until(() -> query(node).contains(PREFIX));
+    }
   }
 
   // Upgrades one node at a time while the cluster is fed and queried.
