@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -24,7 +26,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests when the HA connector responds before the commit, and what it does afterwards. */
 final class HaCommitWaitTest {
   private static final String COMMIT_WAITS = "bindery_kea_commit_waits";
-  private static final int WINDOW = 20;
+
+  // A reconciliation queues up to 1,000 items. It would fill a smaller window by itself.
+  private static final int WINDOW = 2_000;
+  // A reconciliation ends only if it reads leases faster than the test adds them.
+  private static final int PAGE_LEASES = 1_000;
 
   @TempDir private Path directory = Path.of("");
   private FakeKeaHaServer kea;
@@ -46,13 +52,17 @@ final class HaCommitWaitTest {
 
   // The first reconciliation follows the first reading of the configuration.
   private void connect(CommitWait option) throws IOException {
-    fixture.connect(kea.uri(), option, new TrackingLimits(99, WINDOW));
+    fixture.connect(kea.uri(), option, new TrackingLimits(99, WINDOW), PAGE_LEASES);
     fixture.awaitNoGap();
   }
 
   private void grant(ObjectNode lease) throws IOException {
-    kea.leases.put(lease.get("ip-address").asText(), lease);
-    fixture.sendUpdate(List.of(), List.of(lease));
+    grantAll(List.of(lease));
+  }
+
+  private void grantAll(List<ObjectNode> leases) throws IOException {
+    leases.forEach(lease -> kea.leases.put(lease.get("ip-address").asText(), lease));
+    fixture.sendUpdate(List.of(), leases);
   }
 
   @ParameterizedTest
@@ -107,11 +117,12 @@ final class HaCommitWaitTest {
   @Tag("slow")
   void windowOverflow_isRepairedWhileUpdatesContinue() throws IOException {
     connect(CommitWait.NEVER);
-    cluster.pauseAcks();
     AtomicInteger granted = new AtomicInteger();
-    while (granted.get() < 2 * WINDOW) {
-      grant(lease(granted.incrementAndGet()));
-    }
+    // The numbers start above 0xbad, which the cluster rejects.
+    Supplier<ObjectNode> nextLease = () -> lease(0x1000 + granted.incrementAndGet());
+    cluster.pauseAcks();
+    grantAll(Stream.generate(nextLease).limit(WINDOW).toList());
+    grantAll(Stream.generate(nextLease).limit(WINDOW).toList());
     assertThat(fixture.leaseCount("not_taken")).isGreaterThanOrEqualTo(WINDOW);
     assertThat(fixture.metric("bindery_kea_gaps")).isEqualTo(2);
 
@@ -119,7 +130,7 @@ final class HaCommitWaitTest {
     await()
         .until(
             () -> {
-              grant(lease(granted.incrementAndGet()));
+              grant(nextLease.get());
               return fixture.metric("bindery_kea_gap_seconds") == 0;
             });
 

@@ -46,6 +46,8 @@ public final class HaConnectorFixture implements AutoCloseable {
           TrackingLimits.DEFAULT.conflicts(),
           TrackingLimits.DEFAULT.queued(),
           Duration.ofSeconds(1));
+  // Even a few leases then need several pages.
+  private static final int SMALL_PAGE_LEASES = 2;
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private final Path directory;
@@ -79,9 +81,12 @@ public final class HaConnectorFixture implements AutoCloseable {
     connect(options(directory, keaUrls, reconcileEvery, credentials), FREQUENT_POLLS);
   }
 
-  void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits) throws IOException {
+  void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits, int pageLeases)
+      throws IOException {
     connect(
-        options(directory, List.of(keaUrl), LONG_INTERVAL, Optional.empty(), commitWait), limits);
+        options(
+            directory, List.of(keaUrl), LONG_INTERVAL, Optional.empty(), commitWait, pageLeases),
+        limits);
   }
 
   private void connect(HaOptions options, TrackingLimits limits) throws IOException {
@@ -102,7 +107,8 @@ public final class HaConnectorFixture implements AutoCloseable {
       List<URI> keaUrls,
       Duration reconcileEvery,
       Optional<BasicAuthCredentials> credentials) {
-    return options(directory, keaUrls, reconcileEvery, credentials, CommitWait.AUTO);
+    return options(
+        directory, keaUrls, reconcileEvery, credentials, CommitWait.AUTO, SMALL_PAGE_LEASES);
   }
 
   private static HaOptions options(
@@ -110,7 +116,8 @@ public final class HaConnectorFixture implements AutoCloseable {
       List<URI> keaUrls,
       Duration reconcileEvery,
       Optional<BasicAuthCredentials> credentials,
-      CommitWait commitWait) {
+      CommitWait commitWait,
+      int pageLeases) {
     return new HaOptions(
         "kea1",
         "kea-ha",
@@ -120,7 +127,7 @@ public final class HaConnectorFixture implements AutoCloseable {
         commitWait,
         Duration.ofMillis(300),
         reconcileEvery,
-        2,
+        pageLeases,
         directory,
         Optional.empty(),
         Optional.empty(),
