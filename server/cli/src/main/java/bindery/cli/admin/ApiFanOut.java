@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.model.HostPort;
+import bindery.v1.StatusResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,26 +30,61 @@ final class ApiFanOut {
     }
   }
 
+  /**
+   * Holds the replies in the order of the servers.
+   *
+   * @param clusterError present if the servers belong to different clusters
+   */
+  record ComparedReplies<T>(List<Reply<T>> replies, Optional<String> clusterError) {}
+
   /** Calls each node on its own thread and returns the replies in the order of the servers. */
   static <T> List<Reply<T>> callAll(ApiArguments api, NodeCall<T> call)
       throws InterruptedException {
-    List<ServerList> nodes = api.individualServers();
-    ExecutorService executor = Executors.newFixedThreadPool(nodes.size());
+    ExecutorService executor = Executors.newCachedThreadPool();
     try {
-      List<Future<Reply<T>>> futures = new ArrayList<>();
-      for (ServerList node : nodes) {
-        futures.add(executor.submit(() -> callOne(node, api.timeout(), call)));
-      }
-      List<Reply<T>> replies = new ArrayList<>();
-      for (Future<Reply<T>> future : futures) {
-        replies.add(future.get());
-      }
-      return replies;
-    } catch (ExecutionException e) {
-      throw new IllegalStateException(e.getCause());
+      return await(submitAll(executor, api, call));
     } finally {
       executor.shutdownNow();
     }
+  }
+
+  /**
+   * Like {@link #callAll}, but also compares the clusters of the nodes that return their status.
+   * Both calls run at the same time, so that an unreachable node costs only one timeout.
+   */
+  static <T> ComparedReplies<T> callAllAndCompare(ApiArguments api, NodeCall<T> call)
+      throws InterruptedException {
+    ExecutorService executor = Executors.newCachedThreadPool();
+    try {
+      List<Future<Reply<T>>> replies = submitAll(executor, api, call);
+      List<Future<Reply<StatusResponse>>> statuses =
+          api.addresses().size() > 1 ? submitAll(executor, api, AdminClient::status) : List.of();
+      return new ComparedReplies<>(await(replies), ClusterComparison.findError(await(statuses)));
+    } finally {
+      executor.shutdownNow();
+    }
+  }
+
+  private static <T> List<Future<Reply<T>>> submitAll(
+      ExecutorService executor, ApiArguments api, NodeCall<T> call) {
+    List<Future<Reply<T>>> futures = new ArrayList<>();
+    for (ServerList node : api.individualServers()) {
+      futures.add(executor.submit(() -> callOne(node, api.timeout(), call)));
+    }
+    return futures;
+  }
+
+  private static <T> List<Reply<T>> await(List<Future<Reply<T>>> futures)
+      throws InterruptedException {
+    List<Reply<T>> replies = new ArrayList<>();
+    try {
+      for (Future<Reply<T>> future : futures) {
+        replies.add(future.get());
+      }
+    } catch (ExecutionException e) {
+      throw new IllegalStateException(e.getCause());
+    }
+    return replies;
   }
 
   private static <T> Reply<T> callOne(ServerList node, Duration timeout, NodeCall<T> call)

@@ -3,6 +3,7 @@ package bindery.cli.admin;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.cli.admin.ApiFanOut.ComparedReplies;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
@@ -31,8 +32,9 @@ import picocli.CommandLine.Mixin;
     description = {
       "Checks that the nodes hold identical data. Each node hashes its store at the same revision,"
           + " while feeding continues.",
-      "Exits with 1 if the hashes differ, 7 if a node is unreachable or far behind. A million"
-          + " bindings take a few seconds; increase --timeout for large stores."
+      "Exits with 1 if the hashes differ or the nodes belong to different clusters, 7 if a node is"
+          + " unreachable or far behind. A million bindings take a few seconds; increase"
+          + " --timeout for large stores."
     },
     footer = {"", "Example: bindery hash --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -56,9 +58,12 @@ public final class HashCommand extends BaseCommand {
       throw ApiErrors.of(e);
     }
     // In parallel, because a node keeps an unclaimed snapshot for only a minute.
-    List<Reply<HashResponse>> nodes = ApiFanOut.callAll(api, node -> node.hash(beginResponse));
-    write(nodes);
-    return compareHashes(nodes, beginResponse.getRevision()).number();
+    ComparedReplies<HashResponse> compared =
+        ApiFanOut.callAllAndCompare(api, node -> node.hash(beginResponse));
+    write(compared.replies());
+    ExitCode result = compareHashes(compared.replies(), beginResponse.getRevision());
+    compared.clusterError().ifPresent(error -> printMessage("Error: " + error));
+    return (compared.clusterError().isPresent() ? ExitCode.ERROR : result).number();
   }
 
   private void write(List<Reply<HashResponse>> nodes) {

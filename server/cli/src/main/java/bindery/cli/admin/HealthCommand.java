@@ -2,6 +2,7 @@ package bindery.cli.admin;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.cli.admin.ApiFanOut.ComparedReplies;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.command.BaseCommand;
@@ -36,8 +37,9 @@ import picocli.CommandLine.Option;
           + " reads from its store.",
       "Lists each problem with its cause and remedy, and marks those that can cost routes. On a"
           + " terminal, it begins with the console's verdict, and shows each problem once.",
-      "Exits with 3 if a node fails or is unreachable. A degraded cluster, all other problems, and"
-          + " members that were not checked, are warnings."
+      "Exits with 3 if a node fails, is unreachable, or belongs to another cluster than the others."
+          + " A degraded cluster, all other problems, and members that were not checked, are"
+          + " warnings."
     },
     footer = {"", "Example: bindery health --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -61,7 +63,10 @@ public final class HealthCommand extends BaseCommand {
 
   @Override
   public Integer call() throws InterruptedException {
-    List<Reply<ProveResponse>> replies = ApiFanOut.callAll(api, AdminClient::checkHealth);
+    ComparedReplies<ProveResponse> compared =
+        ApiFanOut.callAllAndCompare(api, AdminClient::checkHealth);
+    List<Reply<ProveResponse>> replies = compared.replies();
+    Optional<String> clusterError = compared.clusterError();
     List<ProveResponse> responses =
         replies.stream().flatMap(reply -> reply.findResponse().stream()).toList();
     List<ClusterStatus> views = responses.stream().map(ProveResponse::getClusterStatus).toList();
@@ -73,7 +78,10 @@ public final class HealthCommand extends BaseCommand {
         isTerminal
             ? ClusterSummary.verdict(views, canCostRoutes, warnings, failures)
             : ClusterSummary.describe(views, isTerminal, warnings);
-    summary.ifPresent(this::printMessage);
+    clusterError
+        .map(unused -> ClusterComparison.SUMMARY)
+        .or(() -> summary)
+        .ifPresent(this::printMessage);
     switch (output.format()) {
       case table -> printTable(replies, out());
       case json -> replies.forEach(reply -> out().println(json(reply)));
@@ -83,10 +91,13 @@ public final class HealthCommand extends BaseCommand {
     if (isTerminal) {
       problems.forEach(problem -> printMessage(problem.toLine("")));
     }
-    if (responses.size() == replies.size()) {
+    if (clusterError.isPresent()) {
+      printMessage("Error: " + clusterError.get());
+    } else if (responses.size() == replies.size()) {
       warnOfUncheckedMembers(responses);
     }
-    boolean hasFailed = failures > 0 || (failsOnRouteRisk && canCostRoutes);
+    boolean hasFailed =
+        failures > 0 || clusterError.isPresent() || (failsOnRouteRisk && canCostRoutes);
     return (hasFailed ? ExitCode.UNHEALTHY : ExitCode.OK).number();
   }
 

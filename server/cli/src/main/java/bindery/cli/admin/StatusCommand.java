@@ -14,6 +14,7 @@ import bindery.v1.Role;
 import bindery.v1.StatusResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -23,8 +24,8 @@ import picocli.CommandLine.Mixin;
     description = {
       "Shows whether the cluster is healthy, degraded or unavailable, then the status of each node,"
           + " one column per node.",
-      "Exits with 3 if a node or member is unreachable or there is no leader, 7 if no node is"
-          + " reachable."
+      "Exits with 3 if a node or member is unreachable, there is no leader, or the nodes belong to"
+          + " different clusters. Exits with 7 if no node is reachable."
     },
     footer = {"", "Example: bindery status --server n1 --server n2 --server n3"},
     mixinStandardHelpOptions = true)
@@ -53,14 +54,20 @@ public final class StatusCommand extends BaseCommand {
       }
       reply.findResponse().ifPresent(status -> errors.addAll(findErrors(reply.server(), status)));
     }
+    Optional<String> clusterError = ClusterComparison.findError(replies);
+    clusterError.ifPresent(errors::add);
     List<StatusResponse> responses =
         replies.stream().flatMap(reply -> reply.findResponse().stream()).toList();
     boolean anyReached = !responses.isEmpty();
     List<String> warnings = warnings(responses);
-    ClusterSummary.describe(
+    Optional<String> summary =
+        ClusterSummary.describe(
             responses.stream().map(StatusResponse::getClusterStatus).toList(),
             isTerminal,
-            warnings.size())
+            warnings.size());
+    clusterError
+        .map(unused -> ClusterComparison.SUMMARY)
+        .or(() -> summary)
         .ifPresent(this::printMessage);
     switch (output.format()) {
       case table -> {
