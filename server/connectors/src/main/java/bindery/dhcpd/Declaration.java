@@ -66,6 +66,16 @@ record Declaration(List<Token> tokens, long firstLine, long lastLine, State stat
     return tokens.isEmpty() ? "" : tokens.get(0).text().toLowerCase(Locale.ROOT);
   }
 
+  /** Returns whether the file has zero bytes here, which can join two declarations into one. */
+  boolean hasZeros() {
+    for (Token token : tokens) {
+      if (token.kind() == Token.Kind.WORD && token.text().indexOf(0) >= 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   boolean has(String word) {
     return tokens.stream().anyMatch(token -> token.isWord(word));
   }

@@ -97,6 +97,12 @@ final class DeclarationConverter {
     }
     isRecognized = true;
     hasIa |= IAS.contains(kind);
+    if (declaration.hasZeros()) {
+      return new Malformed(
+          lines,
+          leaseLabel(declaration),
+          "the declaration has zero bytes, as after a power cut (expected text)");
+    }
     if (declaration.state() != State.COMPLETE) {
       return new Malformed(
           lines,

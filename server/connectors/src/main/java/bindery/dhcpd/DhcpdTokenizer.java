@@ -125,6 +125,7 @@ final class DhcpdTokenizer implements Closeable {
   }
 
   // NUL is not whitespace: a block that a crash has zeroed hides leases, and must be reported.
+  // It also ends a comment or a string, so that it always becomes part of a word.
   private static boolean isWhitespace(int character) {
     return character == ' ' || (character >= '\t' && character <= '\r');
   }
@@ -198,7 +199,7 @@ final class DhcpdTokenizer implements Closeable {
   }
 
   private void skipLine() throws IOException {
-    while (lookahead != '\n' && lookahead != END) {
+    while (lookahead != '\n' && lookahead != 0 && lookahead != END) {
       consume();
     }
   }
@@ -208,8 +209,8 @@ final class DhcpdTokenizer implements Closeable {
       if (lookahead == END) {
         throw new UnterminatedStringException();
       }
-      if (lookahead == '\n') {
-        // dhcpd escapes line feeds, so a quotation mark is missing. Do not swallow the next leases.
+      if (lookahead == '\n' || lookahead == 0) {
+        // dhcpd escapes both, so a quotation mark is missing. Do not swallow the next leases.
         return tokenText();
       }
       int character = consume();
@@ -225,7 +226,7 @@ final class DhcpdTokenizer implements Closeable {
       throw new UnterminatedStringException();
     }
     if (!isOctal(lookahead)) {
-      return consume();
+      return lookahead == 0 ? 0 : consume();
     }
     int value = 0;
     for (int digits = 0; digits < OCTAL_DIGITS_MAX && isOctal(lookahead); digits++) {

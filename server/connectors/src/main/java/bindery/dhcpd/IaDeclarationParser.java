@@ -71,7 +71,33 @@ final class IaDeclarationParser {
         throw unexpected(token, "cltt, iaaddr or iaprefix");
       }
     }
-    return exchange.setCltt(cltt == 0 ? latestGrant(exchange) : cltt).build();
+    exchange.setCltt(cltt == 0 ? latestGrant(exchange) : cltt);
+    for (int i = 0; i < exchange.getLeasesCount(); i++) {
+      if (exchange.getLeases(i).getGranted() > exchange.getCltt()) {
+        exchange.setLeases(i, grantedAt(exchange.getCltt(), exchange.getLeases(i)));
+      }
+    }
+    return exchange.build();
+  }
+
+  /**
+   * Moves a grant back to the CLT, and keeps the ends of both lifetimes.
+   *
+   * <p>dhcpd writes the lifetimes that it would grant now. After the lease time was lowered, they
+   * can be shorter than the time until {@code ends}. dhcpd then answers from its cache, and adds
+   * the difference to both lifetimes in its Reply.
+   */
+  private static LeaseUpdate grantedAt(long cltt, LeaseUpdate lease) {
+    long extension = lease.getGranted() - cltt;
+    return lease.toBuilder()
+        .setGranted(cltt)
+        .setPreferred(extend(lease.getPreferred(), extension))
+        .setValid(extend(lease.getValid(), extension))
+        .build();
+  }
+
+  private static int extend(int lifetime, long seconds) {
+    return (int) Math.min(Integer.toUnsignedLong(lifetime) + seconds, DhcpTime.INFINITY);
   }
 
   // dhcpd omits cltt if it knows none; the latest grant is used instead.
@@ -143,6 +169,11 @@ final class IaDeclarationParser {
       throws MalformedDeclarationException {
     if (valid == 0) {
       throw new MalformedDeclarationException("the lease is active, but max-life is missing or 0");
+    }
+    if (ends == DhcpTime.INFINITY && valid != DhcpTime.INFINITY) {
+      // An infinite lease keeps its end after the lease time was lowered; see grantedAt.
+      setActive(lease, DhcpTime.INFINITY, DhcpTime.INFINITY, ends);
+      return;
     }
     lease
         .setOperation(Operation.PUT)

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.Checkout;
+import bindery.GeneratedCases;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.model.Bytes;
+import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
@@ -117,6 +119,52 @@ final class DhcpdLeaseFileReaderTest {
                         .setGranted(1_797_832_800)
                         .setHostname("cpe-7.example.net"))
                 .build());
+  }
+
+  // dhcpd 4.4.3 wrote the first entry, and sent these lifetimes in its Reply. All are in seconds
+  // from the CLT. The entry's own lifetimes are those of the configuration at that time.
+  @ParameterizedTest
+  @CsvSource({
+    "375, 600, 79199, 78974, 79199, 0",
+    "3000, 600, 79199, 79199, 79199, 0",
+    "375, 600, 601, 376, 601, 0",
+    "375, 600, 600, 375, 600, 0",
+    "375, 600, 500, 375, 600, -100",
+    "0, 600, 900, 300, 900, 0"
+  })
+  void next_replyFromTheCache_lastsUntilEndsAndIsNotGrantedInTheFuture(
+      int preferredLife, int maxLife, int ends, int preferred, int valid, int granted)
+      throws IOException {
+    Exchange exchange =
+        exchange(
+            ADDRESS
+                .replace("preferred-life 3600", "preferred-life " + preferredLife)
+                .replace("max-life 7200", "max-life " + maxLife)
+                .replace("ends 1 2026/12/21 08:00:00", "ends epoch " + (1_797_832_800 + ends)));
+
+    LeaseUpdate lease = exchange.getLeases(0);
+    assertThat(lease.getPreferred()).isEqualTo(preferred);
+    assertThat(lease.getValid()).isEqualTo(valid);
+    assertThat(lease.getGranted() - exchange.getCltt()).isEqualTo(granted);
+  }
+
+  @Test
+  void next_infiniteLeaseAfterTheLeaseTimeWasLowered_staysInfinite() throws IOException {
+    LeaseUpdate lease =
+        exchange(ADDRESS.replace("ends 1 2026/12/21 08:00:00", "ends never")).getLeases(0);
+
+    assertThat(Integer.toUnsignedLong(lease.getValid())).isEqualTo(DhcpTime.INFINITY);
+    assertThat(Integer.toUnsignedLong(lease.getPreferred())).isEqualTo(DhcpTime.INFINITY);
+    assertThat(lease.getGranted()).isZero();
+  }
+
+  @Test
+  void next_clttAfterItsLease_countsToo() throws IOException {
+    String cltt = "cltt 1 2026/12/21 06:00:00;";
+    String lowered = ADDRESS.replace("max-life 7200", "max-life 4000");
+
+    assertThat(exchange(lowered.replace(cltt, "").replace("  }\n}", "  }\n" + cltt + "}")))
+        .isEqualTo(exchange(lowered));
   }
 
   @Test
@@ -398,6 +446,27 @@ final class DhcpdLeaseFileReaderTest {
     List<FeedEntry> entries = read(HEAD + ADDRESS + "\0".repeat(500) + "\n" + ADDRESS);
 
     assertThat(entries).hasExactlyElementsOfTypes(Update.class, Malformed.class, Update.class);
+  }
+
+  // Zeros can join the start of one declaration to the end of another.
+  @Test
+  void next_zerosAnywhere_changeNoLeaseAndKeepTheResyncIncomplete() throws IOException {
+    String other = ADDRESS.replace("013", "014").replace("a::1", "a::2").replace("08:00", "07:30");
+    String text = ADDRESS + other + ADDRESS;
+    List<Exchange> written = List.of(exchange(ADDRESS), exchange(other));
+    Random random = new Random(1);
+
+    for (int i = 0; i < GeneratedCases.count(2_000); i++) {
+      int from = random.nextInt(text.length());
+      int to = random.nextInt(from, text.length()) + 1;
+      String damaged = text.substring(0, from) + "\0".repeat(to - from) + text.substring(to);
+      List<FeedEntry> entries = read(HEAD + ADDRESS + damaged);
+
+      assertThat(entries)
+          .as("zeros from %s to %s", from, to)
+          .allMatch(each -> !(each instanceof Update update) || written.contains(update.exchange()))
+          .anyMatch(each -> each instanceof Malformed || each instanceof Ignored);
+    }
   }
 
   @Test
