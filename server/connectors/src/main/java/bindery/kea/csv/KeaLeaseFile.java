@@ -165,11 +165,12 @@ final class KeaLeaseFile implements Closeable {
     if (entry == null && nextLine()) {
       position = lines.position(identity);
       LineRange line = LineRange.of(name, lines.lineNumber());
+      byte[] text = lineText();
       entry =
-          lines.isTooLong()
+          lines.isTooLong() && text.length == 0
               ? new Malformed(
                   line, "the row is longer than " + LineReader.LINE_BYTES_MAX + " bytes")
-              : parseRow(withoutTornRow(lines.bytes(), line), line, variables);
+              : parseRow(withoutTornRow(text, line), line, variables);
     }
     bytesRead = sorted == null ? startOffset + lines.bytesRead() : offset();
     return entry;
@@ -197,7 +198,7 @@ final class KeaLeaseFile implements Closeable {
     }
     long size = channel.size();
     while (lines.offset() < size && nextLine()) {
-      byte[] text = lines.bytes();
+      byte[] text = lineText();
       byte[] row = Objects.requireNonNullElse(requireColumns().rowAfterTornRow(text), text);
       String address = addressOf(row);
       if (!address.isEmpty()) {
@@ -303,6 +304,24 @@ final class KeaLeaseFile implements Closeable {
     return hasLine;
   }
 
+  /**
+   * Returns the current line. A power cut can leave more zeros than a line may have. Of such a
+   * line, this returns the end, where the next row is. Any other line that is too long is empty.
+   */
+  private byte[] lineText() throws IOException {
+    if (!lines.isTooLong()) {
+      return lines.bytes();
+    }
+    ByteBuffer end = ByteBuffer.allocate(LineReader.LINE_BYTES_MAX);
+    long from = lines.offset() - 1 - end.capacity();
+    while (end.hasRemaining()) {
+      if (channel.read(end, from + end.position()) < 0) {
+        return lines.bytes(); // detectModification reports the truncation
+      }
+    }
+    return TornRow.hasZero(end.array()) ? end.array() : lines.bytes();
+  }
+
   private static boolean isBlank(byte[] line) {
     return LeaseFileColumns.lengthWithoutReturn(line) == 0;
   }
@@ -324,9 +343,10 @@ final class KeaLeaseFile implements Closeable {
     }
     if (tornRows++ < TORN_ROWS_LOGGED_MAX) {
       LOG.warn(
-          "event=row_warning {}: the line begins with a part of another row, as after a full disk;"
-              + " the whole row after it is fed; Kea drops this line when it next loads the file, and then lacks the lease until"
-              + " the client renews; check the disk",
+          "event=row_warning {}: the line begins with a part of another row or with zeros, as after a full disk"
+              + " or a power cut; the whole row after that is fed; Kea drops this line at its next cleanup or start, so the"
+              + " lease can be missing from then until the client renews; check the disk, and see"
+              + " docs/troubleshoot.md#a-row-cannot-be-fed",
           line);
     }
     return row;

@@ -147,9 +147,14 @@ final class LeaseFileColumns {
   /**
    * Splits a row at every comma; Kea's format has no quoting.
    *
-   * @throws MalformedLeaseException if no Kea version writes that many cells under this header
+   * @throws MalformedLeaseException if no Kea version writes that many cells under this header, or
+   *     the row has a zero byte
    */
   LeaseRowCells split(byte[] row) throws MalformedLeaseException {
+    if (TornRow.hasZero(row)) {
+      throw new MalformedLeaseException(
+          "the row has zero bytes, as after a power cut (expected text)");
+    }
     int[] starts = new int[cellsMax + 1];
     int cells = findCells(row, starts, Integer.MAX_VALUE);
     if (cells != count && !(hasKeaOrder && matchesOtherVersion(cells))) {
@@ -158,10 +163,17 @@ final class LeaseFileColumns {
     return new LeaseRowCells(this, row, starts, cells);
   }
 
-  /** Returns the whole row that follows a part of another row in this line; see {@link TornRow}. */
+  /** Returns the whole row that follows zeros or a part of another row; see {@link TornRow}. */
   byte @Nullable [] rowAfterTornRow(byte[] line) {
+    if (!hasKeaOrder) {
+      return null;
+    }
+    if (TornRow.hasZero(line)) {
+      return TornRow.findRowAfterZeros(line);
+    }
     int surplus = findCells(line, NO_STARTS, Integer.MAX_VALUE) - count;
-    return hasKeaOrder && surplus > 0 ? TornRow.findWholeRow(line, surplus) : null;
+    byte[] row = surplus > 0 ? TornRow.findRowInLaterCell(line, surplus) : null;
+    return row != null ? row : TornRow.findRowInFirstCell(line);
   }
 
   /**

@@ -120,10 +120,18 @@ final class LeaseRowParser {
 
   static LeaseKey key(LeaseRowCells cells) throws MalformedLeaseException {
     try {
-      Ipv6Address address = Ipv6Address.parse(cells.text("address"));
-      return type(cells) == TYPE_PREFIX
-          ? LeaseKey.ofPrefix(KeaPrefixParser.of(address, (int) cells.number("prefix_len", 1, 128)))
-          : LeaseKey.ofAddress(address); // Kea ignores prefix_len for addresses
+      String text = cells.text("address");
+      Ipv6Address address = Ipv6Address.parse(text);
+      if (type(cells) != TYPE_PREFIX) {
+        return LeaseKey.ofAddress(address); // Kea ignores prefix_len for addresses
+      }
+      int length = (int) cells.number("prefix_len", 1, 128);
+      if (TornRow.isJoinedPrefix(text, address, length)) {
+        throw new MalformedLeaseException(
+            "address: %s/%s begins with a part of another row, as after a full disk (expected one prefix)"
+                .formatted(text, length));
+      }
+      return LeaseKey.ofPrefix(KeaPrefixParser.of(address, length));
     } catch (IllegalArgumentException e) {
       throw new MalformedLeaseException("address: " + e.getMessage(), e);
     }
