@@ -14,7 +14,12 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the lease file that Kea writes, and checks that the feeder gets all leases from it. */
+/**
+ * Finds the lease file that Kea writes, and checks that the feeder gets all leases from it.
+ *
+ * <p>Kea takes its data directory from its own environment, which the feeder cannot read. Unless
+ * Kea reports the file's path, the feeder assumes that it has the same environment as Kea.
+ */
 public final class LeaseFileChecks extends FeederChecks {
   private static final String DEFAULT_NAME = "kea-leases6.csv";
 
@@ -50,7 +55,7 @@ public final class LeaseFileChecks extends FeederChecks {
     if (problem.isPresent()) {
       throw new IOException(problem.get());
     }
-    File configured = configuredFile(settings, environment);
+    File configured = likeliestFile(settings, environment);
     File directory = configured.getParentFile();
     if (directory == null || !directory.isDirectory()) {
       throw new IOException(
@@ -61,6 +66,17 @@ public final class LeaseFileChecks extends FeederChecks {
     } catch (InvalidPathException e) {
       throw new IOException(e.getMessage(), e);
     }
+  }
+
+  // A Kea in a container reports a path at which this host has no file, or an outdated one.
+  private static File likeliestFile(KeaSettings settings, Map<String, String> environment) {
+    File configured = configuredFile(settings, environment);
+    return settings
+        .reportedLeaseFile()
+        .map(File::new)
+        .filter(
+            reported -> reported.exists() && reported.lastModified() >= configured.lastModified())
+        .orElse(configured);
   }
 
   private static File configuredFile(KeaSettings settings, Map<String, String> environment) {
@@ -84,7 +100,8 @@ public final class LeaseFileChecks extends FeederChecks {
 
   @Override
   void check(KeaSettings settings, Map<KeaRequirement, String> problems) {
-    File configured = configuredFile(settings, environment);
+    File configured =
+        settings.reportedLeaseFile().map(File::new).orElse(configuredFile(settings, environment));
     Optional<String> problem = backendProblem(settings);
     if (problem.isPresent()) {
       problems.put(KeaRequirement.MEMFILE, problem.get());

@@ -65,6 +65,9 @@ public final class KeaConfigMonitor {
   private String socketToken = "";
   private String serverVersion = "";
   private long statusMillis;
+  private Optional<String> statusLeaseFile = Optional.empty();
+  // From the status of the server whose configuration is the current one.
+  private Optional<String> reportedLeaseFile = Optional.empty();
   private volatile RelayVariables relayVariables = RelayVariables.NONE;
   private volatile boolean hasPartner;
   private volatile long respondedMillis;
@@ -140,7 +143,9 @@ public final class KeaConfigMonitor {
     boolean hasServer = server.isPresent() && serverFailure.isEmpty();
     if (hasServer) {
       respondedMillis = statusMillis; // only now is it known that no other Kea has responded
+      reportedLeaseFile = statusLeaseFile;
     } else if (changedFile.isPresent()) {
+      reportedLeaseFile = Optional.empty();
       use(changedFile.get(), OptionalLong.of(file.orElseThrow().changedMillis()));
       fetcher.invalidate();
     }
@@ -151,6 +156,7 @@ public final class KeaConfigMonitor {
         needsInstalledVersion ? installed.version() : serverVersion,
         fileChangedMillis,
         loadedMillis() >= fileChangedMillis.orElse(0),
+        reportedLeaseFile,
         error.isPresent() ? BackupAck.UNKNOWN : backupAck(),
         findProblems(error),
         error,
@@ -225,6 +231,8 @@ public final class KeaConfigMonitor {
       hasMatchedFile = false;
       mismatch = Optional.empty();
     }
+    statusLeaseFile =
+        Optional.of(status.path("csv-lease-file").asText()).filter(path -> path.startsWith("/"));
     fetcher.onStatus(instance, status);
   }
 

@@ -14,6 +14,8 @@ import java.util.OptionalLong;
  *     configuration is from the running server
  * @param isLoaded whether the configuration is from the running server, or Kea has started or
  *     reloaded since the file changed
+ * @param reportedLeaseFile the path in the status of the server that supplied the configuration;
+ *     Kea reports it since 3.1.2
  * @param problems what is wrong with the file or the control socket
  * @param error why the configuration is missing or outdated
  * @param serverFailure why the running server could not be read
@@ -23,11 +25,12 @@ public record KeaConfigState(
     String version,
     OptionalLong fileChangedMillis,
     boolean isLoaded,
+    Optional<String> reportedLeaseFile,
     BackupAck backupAck,
     Map<KeaRequirement, String> problems,
     Optional<String> error,
     Optional<IOException> serverFailure) {
   public Optional<KeaSettings> settings() {
-    return config.map(known -> new KeaSettings(known, version, isLoaded));
+    return config.map(known -> new KeaSettings(known, version, isLoaded, reportedLeaseFile));
   }
 }

@@ -86,7 +86,7 @@ public enum KeaRequirement {
       "Use `kea-ha`. If `lease-database` has the type `memfile`, you can instead set `\"persist\": true` there"),
   LEASE_FILE(
       Feeders.CSV,
-      "The feeder reads the file that `lease-database` names",
+      "The feeder reads the file that Kea writes",
       Impact.UPDATES,
       "New leases are missing",
       "Restart the feeder with Kea's file, or without a file (in the service, without `KEA_LEASES`)"),

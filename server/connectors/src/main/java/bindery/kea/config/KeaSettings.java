@@ -19,12 +19,20 @@ public final class KeaSettings {
   private final KeaConfig config;
   private final String version;
   private final boolean isLoaded;
+  private final Optional<String> reportedLeaseFile;
 
   /** The version is one such as 3.0.4, or empty if it is unknown. */
-  KeaSettings(KeaConfig config, String version, boolean isLoaded) {
+  KeaSettings(
+      KeaConfig config, String version, boolean isLoaded, Optional<String> reportedLeaseFile) {
     this.config = config;
     this.version = version;
     this.isLoaded = isLoaded;
+    this.reportedLeaseFile = reportedLeaseFile;
+  }
+
+  /** Returns the absolute path of the lease file as Kea sees it, if Kea has reported one. */
+  public Optional<String> reportedLeaseFile() {
+    return reportedLeaseFile;
   }
 
   /** Returns whether Kea is known to run these settings. If not, it may still run older ones. */

@@ -12,6 +12,7 @@ import bindery.v1.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
@@ -119,6 +120,47 @@ final class KeaConfigMonitorTest {
         Item.newBuilder()
             .setExchange(Exchange.newBuilder().setSubnetId(subnetId).setCltt(time.getEpochSecond()))
             .build());
+  }
+
+  private void reportLeaseFile(Path leases) {
+    kea.setResponse(
+        json("{'result': 0, 'arguments': {'uptime': 100, 'reload': 100, 'csv-lease-file': '%s'}}")
+            .formatted(leases));
+  }
+
+  private Path writeLeaseFile(Path parent, long modifiedMillis) throws IOException {
+    Path leases = Files.writeString(Files.createDirectories(parent).resolve("kea-leases6.csv"), "");
+    return Files.setLastModifiedTime(leases, FileTime.fromMillis(modifiedMillis));
+  }
+
+  private Path locateLeaseFile() throws Exception {
+    return LeaseFileChecks.locate(
+        monitor.poll(), Map.of("KEA_DHCP_DATA_DIR", directory.toString()));
+  }
+
+  @Test
+  void movedDataDirectory_isFoundInKeasStatus() throws Exception {
+    reportLeaseFile(writeLeaseFile(directory, 1_000));
+    assertThat(runFor(3)).isEmpty();
+
+    Path moved = writeLeaseFile(directory.resolve("disk"), 2_000);
+    reportLeaseFile(moved);
+
+    assertThat(runFor(21)).containsExactly("lease-file");
+    assertThat(locateLeaseFile()).isEqualTo(moved);
+  }
+
+  @Test
+  void leaseFileInTheStatusOfAContainer_isIgnoredIfItIsMissingOrOutdated() throws Exception {
+    Path own = writeLeaseFile(directory, 2_000);
+    reportLeaseFile(directory.resolve("container/kea-leases6.csv"));
+    assertThat(runFor(3)).isEmpty();
+    assertThat(locateLeaseFile()).isEqualTo(own);
+
+    var unused = writeLeaseFile(directory.resolve("container"), 1_000);
+
+    assertThat(runFor(21)).isEmpty();
+    assertThat(locateLeaseFile()).isEqualTo(own);
   }
 
   @Test
@@ -371,7 +413,7 @@ final class KeaConfigMonitorTest {
 
     KeaConfig config = KeaConfigParser.parseFile(file, path -> {}, 1);
     Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
-    new KeaSettings(config, "3.0.4", /* isLoaded= */ true).check(problems);
+    new KeaSettings(config, "3.0.4", /* isLoaded= */ true, Optional.empty()).check(problems);
 
     assertThat(problems).containsOnlyKeys(KeaRequirement.CONFIG_SIZE);
     KeaConfigLinks links = KeaConfigReader.read(config, "kea");
