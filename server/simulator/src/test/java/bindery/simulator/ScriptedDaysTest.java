@@ -82,6 +82,49 @@ final class ScriptedDaysTest {
     assertThat(scores.minutes().keySet()).doesNotContain(Score.LOST_SILENT, Score.LOST_WARNED);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, 2", "30, 6"})
+  void powerCut_losesItsShareOfTheLastRows(int seconds, int rows) {
+    var unused = play("kea-csv", "120 power-cut newcomers A 30 " + seconds);
+
+    // Three customers renew in that tick, and three arrive.
+    assertThat(text()).contains("Host A loses power, and " + rows + " rows");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kea-ha, 120 loop 3 600, 28",
+    "kea-csv, 120 two-timers at-once, 28",
+    "kea-csv, 120 empty-link 5 release, 33",
+    "kea-csv, 120 renumber 2, 42"
+  })
+  @Tag("slow")
+  void ordinaryLife_losesNoRoute(String setup, String event, int prefixes) {
+    Scores scores = play(setup, event);
+
+    assertThat(scores.minutes().keySet())
+        .as(text())
+        .isSubsetOf(Score.UNKNOWN, Score.NEEDLESS_WARNING);
+    assertThat(scores.askedMinutes()).isEqualTo(prefixes * 20);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kea-csv, 120 move-host 30 at-t1, gets no updates from the former host",
+    "kea-csv, 120 reinstall 120, starts a full resync",
+    "kea-ha-pair, 120 reinstall 120, Host B has a new machine ID",
+    "kea-ha, 120 try-spare 3 release 300, The warning duplicate-feeder ends"
+  })
+  @Tag("slow")
+  void plannedJob_losesNoRoute(String setup, String event, String reaction) {
+    Scores scores = play(setup, event);
+
+    assertThat(text()).contains(reaction).doesNotContain("The cluster refuses");
+    assertThat(scores.minutes().keySet())
+        .as(text())
+        .isSubsetOf(Score.UNKNOWN, Score.FORGOTTEN, Score.NEEDLESS_WARNING);
+  }
+
   @Test
   void overflow_fillsTheQueue_andAReconciliationRepairsIt() {
     Scores scores = play("kea-ha", "120 overflow A 120; 210 arrive 30");

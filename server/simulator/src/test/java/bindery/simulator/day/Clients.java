@@ -4,20 +4,23 @@ import bindery.simulator.judge.Promise;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.Lease;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Plays the DHCPv6 clients, and records their Replies as {@link Promises}. A client renews after
- * half of the lifetime, and asks again in the next tick if it gets no Reply. Odd numbers are on
+ * half of the lifetime, and asks again in the next tick if it gets no Reply. Odd numbers start on
  * link 2, and even ones on link 1.
  */
 final class Clients {
   private static final int NEVER = Integer.MAX_VALUE;
   private static final int FIRST_CLIENT_OF_NEW_LINK = 300;
   private static final int FIRST_TEST_CLIENT = 500;
+  private static final int SHORT_TIMER_PERCENT = 30;
   // A client's first port is its number. These bits lead to ports that nobody else has.
   private static final int MOVED_PORT = 1 << 10;
   private static final int NEW_ROUTER_PORT = 1 << 11;
@@ -25,7 +28,9 @@ final class Clients {
   private final Site site;
   private final Promises promises;
   private final Map<Integer, Client> customers = new TreeMap<>();
+  private int nextClientOfNewLink = FIRST_CLIENT_OF_NEW_LINK;
   private int nextTestClient = FIRST_TEST_CLIENT;
+  private boolean hasTwoTimers;
 
   /** Says what clients do when their router moves to another server. */
   enum Reaction {
@@ -40,8 +45,9 @@ final class Clients {
 
   private static final class Client {
     final int number;
-    final int link;
+    int link;
     int port;
+    int loopsUntil; // until then, it also asks between the ticks
     int due = NEVER; // when it next asks for a lease
     @Nullable Promise promise;
 
@@ -82,6 +88,16 @@ final class Clients {
     }
   }
 
+  /** Lets each client ask that is in a loop. Returns whether there is one. */
+  boolean askIfLooping() {
+    List<Client> looping =
+        customers.values().stream()
+            .filter(client -> client.isPresent() && client.loopsUntil > now())
+            .toList();
+    looping.forEach(client -> ask(client, site.serverOf(client.link)));
+    return !looping.isEmpty();
+  }
+
   /** Sends a Request, Renew or Rebind. */
   private void ask(Client client, Optional<KeaModel> server) {
     Promise held = client.promise != null && client.promise.isUsedAt(now()) ? client.promise : null;
@@ -102,7 +118,8 @@ final class Clients {
           promises.begin(
               lease, server.orElseThrow(), client.port, client.number < FIRST_TEST_CLIENT, now());
     }
-    client.due = now() + (int) lease.valid() / 2;
+    int percent = hasTwoTimers && client.number % 3 != 0 ? SHORT_TIMER_PERCENT : 50;
+    client.due = now() + (int) (lease.valid() * percent / 100);
   }
 
   private void stopUsingPrefix(Client client) {
@@ -165,11 +182,48 @@ final class Clients {
 
   /** Switches on the customers of a new link. */
   void populate(int link, int count) {
-    for (int number = FIRST_CLIENT_OF_NEW_LINK;
-        number < FIRST_CLIENT_OF_NEW_LINK + count;
-        number++) {
+    for (int i = 0; i < count; i++) {
+      int number = nextClientOfNewLink++;
       customers.put(number, new Client(number, link));
       arrive(number);
+    }
+  }
+
+  /** Switches on clients that have never had a lease. */
+  void addNewcomers(int count) {
+    IntStream.rangeClosed(1, Day.NEWCOMERS)
+        .map(index -> site.day().customers() + index)
+        .filter(number -> !customers.containsKey(number))
+        .limit(count)
+        .forEach(this::arrive);
+  }
+
+  private List<Client> customersOn(int link) {
+    return customers.values().stream().filter(client -> client.link == link).toList();
+  }
+
+  void leaveLink(int link, boolean releases) {
+    customersOn(link)
+        .forEach(client -> leave(client, releases ? site.serverOf(link) : Optional.empty()));
+  }
+
+  /** Moves the customers of a link to another one. They drop their prefixes without a Release. */
+  void moveAll(int fromLink, int toLink) {
+    for (Client client : customersOn(fromLink)) {
+      stopUsingPrefix(client);
+      client.link = toLink;
+      reboot(client.number);
+    }
+  }
+
+  void loopFor(int number, int seconds) {
+    customer(number).loopsUntil = now() + seconds;
+  }
+
+  void shortenSomeTimers(boolean reconnectsAll) {
+    hasTwoTimers = true;
+    if (reconnectsAll) {
+      rebootAll();
     }
   }
 

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  *
  * @param clientsPerLink the number of customers that each link starts with
  * @param pool the number of prefixes on each link
- * @param lifetime the valid lifetime in seconds; clients renew after half of it
+ * @param lifetime the valid lifetime in seconds; by default, clients renew after half of it
  * @param hasAffinity whether Kea keeps an ended lease for its client, as Kea 3 does by default
  * @param seconds the length of the day
  */
@@ -44,6 +44,9 @@ public record Day(
   private static final int SMALL_LINK = 14;
   private static final int LARGE_LINK = 50;
   private static final int CLIENTS_PER_LINK_MAX = 100;
+  private static final int MAINTENANCE_PERCENT = 10;
+  // Higher than any chance of trouble, so that each job meets each occasional event.
+  private static final double OCCASIONAL_CHANCE_IN_MAINTENANCE = 0.25;
   private static final int HOUR = 3_600;
   private static final int SECONDS_MAX = 24 * HOUR;
   // Covers the fixed steps of a procedure, such as the reload after a failover.
@@ -92,15 +95,29 @@ public record Day(
     int pool = 2 * Integer.highestOneBit(clientsPerLink) * pick(random, List.of(1, 4));
     double trouble = pick(random, List.of(0.03, 0.08, 0.08, 0.16));
     Setup setup = drawSetup(random);
+    int customers = 2 * clientsPerLink;
+    List<EventKind> kinds =
+        Stream.of(EventKind.values()).filter(kind -> kind.canHappenIn(setup)).toList();
     List<Event> events = new ArrayList<>();
-    for (EventKind kind : EventKind.values()) {
-      if (kind.canHappenIn(setup)) {
-        events.addAll(drawEvents(seed, kind, trouble, 2 * clientsPerLink));
+    int seconds;
+    if (random.nextInt(100) < MAINTENANCE_PERCENT) {
+      lifetime = Math.min(lifetime, HOUR);
+      for (EventKind kind : kinds) {
+        if (kind.frequency().isOrdinary()) {
+          events.addAll(drawEvents(seed, kind, OCCASIONAL_CHANCE_IN_MAINTENANCE, customers));
+        }
       }
+      Event job =
+          drawEvent(random, pick(random, kinds.stream().filter(EventKind::isJob).toList()), 0);
+      events.add(job);
+      // Every lease from before the job ends within the day, and so must each warning about it.
+      seconds = Math.max(lengthFor(events, lifetime), job.endTime() + SETTLING_SECONDS + lifetime);
+    } else {
+      kinds.forEach(kind -> events.addAll(drawEvents(seed, kind, trouble, customers)));
+      seconds = lengthFor(events, lifetime);
     }
     events.sort(Comparator.comparingInt(Event::time));
-    return new Day(
-        setup, clientsPerLink, pool, lifetime, hasAffinity, lengthFor(events, lifetime), events);
+    return new Day(setup, clientsPerLink, pool, lifetime, hasAffinity, seconds, events);
   }
 
   private static <T> T pick(SplittableRandom random, List<T> values) {
@@ -120,11 +137,15 @@ public record Day(
         new SplittableRandom(seed * 1_000_003 + kind.name().hashCode()).split();
     List<Event> events = new ArrayList<>();
     for (int count = kind.frequency().drawCount(random, trouble); count > 0; count--) {
-      List<String> values =
-          kind.choices().stream().map(choice -> choice.draw(random, customers)).toList();
-      events.add(new Event(kind.frequency().drawTime(random), kind, values));
+      events.add(drawEvent(random, kind, customers));
     }
     return events;
+  }
+
+  private static Event drawEvent(SplittableRandom random, EventKind kind, int customers) {
+    List<String> values =
+        kind.choices().stream().map(choice -> choice.draw(random, customers)).toList();
+    return new Event(kind.frequency().drawTime(random), kind, values);
   }
 
   /** Lets every client renew after the last event, unless leases last for hours. */
@@ -141,6 +162,13 @@ public record Day(
   /** Returns whether nothing justifies a warning. A pair with only one feeder is never calm. */
   public boolean isCalm() {
     return setup != Setup.KEA_CSV_PAIR && events.stream().allMatch(event -> event.kind().isCalm());
+  }
+
+  /** Returns whether the day has one planned job, and otherwise only ordinary life. */
+  public boolean isMaintenance() {
+    List<EventKind> others =
+        events.stream().map(Event::kind).filter(kind -> !kind.frequency().isOrdinary()).toList();
+    return others.size() == 1 && others.get(0).isJob();
   }
 
   public Day withEvents(List<Event> others) {

@@ -120,6 +120,10 @@ public final class DayRunner {
     long firstMillis = tickMillis - (Day.TICK - 1) * 1_000L;
     for (long time = firstMillis; now > 0 && time < tickMillis; time += OBSERVATION_MILLIS) {
       loop.skipTo(time);
+      site.agenda().moveTo((int) (time / 1_000));
+      if (site.clients().askIfLooping()) {
+        loop.runDue(time);
+      }
       node.observeFeeders();
     }
     loop.skipTo(tickMillis);

@@ -42,6 +42,27 @@ final class DayTest {
   }
 
   @Test
+  void of_maintenanceDays_haveOneJob_andOutlastItByALifetime() {
+    List<Day> withJob =
+        DAYS.stream()
+            .filter(day -> day.events().stream().anyMatch(event -> event.kind().isJob()))
+            .toList();
+
+    assertThat(withJob).hasSizeGreaterThan(80).allMatch(Day::isMaintenance).noneMatch(Day::isCalm);
+    for (Day day : withJob) {
+      assertThat(day.events())
+          .filteredOn(event -> event.kind().isJob())
+          .singleElement()
+          .matches(job -> job.endTime() + day.lifetime() < day.seconds());
+    }
+  }
+
+  @Test
+  void isMaintenance_jobBesideAMishap_isFalse() {
+    assertThat(Day.parse(SETTINGS + "; 600 reinstall 120; 900 reload A").isMaintenance()).isFalse();
+  }
+
+  @Test
   void of_mostSeeds_lastUntilEveryClientHasRenewedAfterTheLastEvent() {
     assertThat(DAYS)
         .filteredOn(

@@ -6,6 +6,8 @@ import static bindery.simulator.day.Choice.DURATION;
 import static bindery.simulator.day.Choice.FOREVER;
 import static bindery.simulator.day.Choice.HOST;
 import static bindery.simulator.day.Frequency.AT_START;
+import static bindery.simulator.day.Frequency.OCCASIONAL;
+import static bindery.simulator.day.Frequency.PLANNED_JOB;
 import static bindery.simulator.day.Frequency.ROUTINE;
 import static bindery.simulator.day.Frequency.SECOND_HOST;
 import static bindery.simulator.day.Frequency.SECOND_HOST_EARLY;
@@ -75,8 +77,35 @@ public enum EventKind {
       "%s reaches the other Kea server once",
       (site, event) -> site.clients().visitOtherServer(event.number(0)),
       CUSTOMER),
+  LOOP(
+      OCCASIONAL,
+      ALL,
+      "%s asks every few seconds %s",
+      (site, event) -> site.clients().loopFor(event.number(0), event.number(1)),
+      CUSTOMER,
+      Choice.duration(600, 1_200, FOREVER)),
+  TWO_TIMERS(
+      OCCASIONAL,
+      ALL,
+      "two thirds of the clients get a shorter renewal timer, %s",
+      (site, event) -> site.clients().shortenSomeTimers(event.has("at-once")),
+      Choice.of("at-t1=each at its next renewal", "at-once=and all clients reconnect at once")),
+  EMPTY_LINK(
+      OCCASIONAL,
+      ALL,
+      "the operator adds a link with %s. Two minutes later, %s",
+      (site, event) -> site.operator().addLinkThatEmpties(event.number(0), event.has("release")),
+      Choice.of("1=one customer", "5=five customers"),
+      Choice.of(
+          "vanish=each is switched off, without a Release", "release=each releases its prefix")),
+  RENUMBER(
+      OCCASIONAL,
+      ALL,
+      "all customers of router %s move to a new subnet, and get new prefixes",
+      (site, event) -> site.operator().renumber(event.number(0)),
+      Choice.number(1, 2)),
 
-  // Maintenance and failures
+  // Restarts and failures
   RELOAD(
       TROUBLE,
       ALL,
@@ -113,6 +142,24 @@ public enum EventKind {
       (site, event) -> site.host(event).powerOffFor(event.number(1)),
       HOST,
       DURATION),
+  POWER_CUT(
+      TROUBLE,
+      ALL,
+      "%s. Half a minute later, the power fails on %s %s. Kea loses the rows of its last %s s",
+      (site, event) ->
+          site.failures()
+              .cutPowerAfter(
+                  Failures.Activity.of(event),
+                  event.has("both") ? site.hosts() : List.of(site.host(event)),
+                  event.number(2),
+                  event.number(3)),
+      Choice.of(
+          "quiet=the clients renew as usual",
+          "newcomers=three new clients are switched on",
+          "storm=all clients reconnect, and three new ones are switched on"),
+      Choice.of("A=host A", "A", "B=host B", "both=both hosts", "both"),
+      Choice.duration(120, 30, 600),
+      Choice.number(30, 20, 10)),
   CUT_OFF(
       TROUBLE,
       ALL,
@@ -256,11 +303,35 @@ public enum EventKind {
       (site, event) -> site.operator().retireSpare(event.has("remove-guest")),
       Choice.of("keep-guest=keeps its guest", "remove-guest=removes its guest")),
 
+  // Planned jobs, as the manual describes them
+  MOVE_HOST(
+      PLANNED_JOB,
+      SINGLE,
+      "the operator moves Kea to host B. It starts there %s, and the clients %s",
+      (site, event) -> site.jobs().moveToNewHost(event.number(0), Clients.Reaction.of(event)),
+      Choice.delay(30, 120),
+      Choice.of("at-t1=notice at their next renewal", "rebind=rebind at once")),
+  REINSTALL(
+      PLANNED_JOB,
+      ALL,
+      "the operator installs the host of Kea, or of its standby, again. It returns %s",
+      (site, event) -> site.jobs().reinstallHost(event.number(0)),
+      Choice.delay(120, 240)),
+  TRY_SPARE(
+      PLANNED_JOB,
+      SINGLE,
+      "the operator starts a warm spare, where %s test clients get a prefix and %s. The spare is removed %s",
+      (site, event) ->
+          site.jobs().testAndRemoveSpare(event.number(0), event.has("release"), event.number(2)),
+      Choice.number(1, 3, 12),
+      Choice.of("keep=keep it", "release=release it a minute later"),
+      Choice.delay(300, 900)),
+
   // Commands
   NEW_SUBNET(
       TROUBLE,
       ALL,
-      "the operator adds link 3 to %s, and its clients arrive",
+      "the operator adds a link to %s, and its clients arrive",
       (site, event) -> site.operator().addSubnet(event.has("all-hosts")),
       Choice.of("all-hosts=Kea on both hosts", "serving-host=the Kea of router 1")),
   FINALIZE(
@@ -310,6 +381,10 @@ public enum EventKind {
   boolean isCalm() {
     return frequency == ROUTINE
         || EnumSet.of(RELOAD, RESTART_KEA, NEW_SUBNET, FINALIZE).contains(this);
+  }
+
+  boolean isJob() {
+    return frequency == PLANNED_JOB;
   }
 
   Frequency frequency() {

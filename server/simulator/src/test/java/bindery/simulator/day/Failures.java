@@ -1,11 +1,25 @@
 package bindery.simulator.day;
 
+import java.util.List;
+
 /** Causes the failures that involve the cluster, the clients or a pair. */
 final class Failures {
   private static final int STORMS = 3;
+  private static final int NEWCOMERS_BEFORE_POWER_CUT = 3;
 
   private final Site site;
   private final Outage clusterFailure;
+
+  /** Says what the clients do just before a power cut. */
+  enum Activity {
+    QUIET,
+    NEWCOMERS,
+    STORM;
+
+    static Activity of(Event event) {
+      return event.has("quiet") ? QUIET : event.has("newcomers") ? NEWCOMERS : STORM;
+    }
+  }
 
   Failures(Site site) {
     this.site = site;
@@ -30,6 +44,18 @@ final class Failures {
     } else {
       primary.stopKeaFor(seconds);
     }
+  }
+
+  /** Lets the clients act, and cuts the power a tick later, before Kea's rows are on the disk. */
+  void cutPowerAfter(Activity activity, List<Host> hosts, int seconds, int secondsOfRows) {
+    if (activity == Activity.STORM) {
+      site.clients().rebootAll();
+    }
+    if (activity != Activity.QUIET) {
+      site.clients().addNewcomers(NEWCOMERS_BEFORE_POWER_CUT);
+    }
+    site.agenda()
+        .after(Day.TICK, () -> hosts.forEach(host -> host.cutPowerFor(seconds, secondsOfRows)));
   }
 
   void overloadFeeder(Host host, int seconds) {

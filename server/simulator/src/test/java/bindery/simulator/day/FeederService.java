@@ -48,13 +48,9 @@ final class FeederService {
   String guestName() {
     CRC32 checksum = new CRC32();
     checksum.update(
-        (name.orElseThrow() + " " + host.name() + " " + installation())
+        (name.orElseThrow() + " " + host.name() + " " + host.machineId())
             .getBytes(StandardCharsets.UTF_8));
     return "%s.guest-%08x".formatted(name.orElseThrow(), checksum.getValue());
-  }
-
-  private long installation() {
-    return host.name().hashCode();
   }
 
   // Starting
@@ -98,8 +94,8 @@ final class FeederService {
         new FeederEnvironment(
             program,
             host.variables(),
-            path -> installation(),
-            host.name().hashCode(),
+            path -> host.machineId(),
+            host.machineId(),
             site::nextRandom);
     // The queue takes one update from every customer, but not three.
     int queuedMax = 2 * site.day().customers();

@@ -6,6 +6,8 @@ import java.util.SplittableRandom;
 enum Frequency {
   /** Happens on most days, and many times. */
   ROUTINE(12, 3_000),
+  /** Is as rare as trouble and happens once, but is part of a healthy network. */
+  OCCASIONAL(1, 1_200),
   /** Happens once or twice, with the day's chance of trouble. */
   TROUBLE(2, 2_400),
   /** Happens more often than other trouble, because most rules concern two hosts. */
@@ -13,7 +15,9 @@ enum Frequency {
   /** Like {@link #SECOND_HOST}, but early, so that other events follow it. */
   SECOND_HOST_EARLY(2, 1_200),
   /** Like {@link #TROUBLE}, but decides how the day starts. */
-  AT_START(1, 0);
+  AT_START(1, 0),
+  /** Happens only on a maintenance day, which has exactly one such event. */
+  PLANNED_JOB(1, 1_800);
 
   private final int countMax;
   private final int lastSecond;
@@ -28,10 +32,16 @@ enum Frequency {
     double chance =
         switch (this) {
           case ROUTINE -> 0.6;
-          case TROUBLE, AT_START -> trouble;
+          case OCCASIONAL, TROUBLE, AT_START -> trouble;
           case SECOND_HOST, SECOND_HOST_EARLY -> 3.5 * trouble;
+          case PLANNED_JOB -> 0;
         };
     return random.nextDouble() < chance ? 1 + random.nextInt(countMax) : 0;
+  }
+
+  /** Returns whether the kind is drawn on a maintenance day, beside its job. */
+  boolean isOrdinary() {
+    return this == ROUTINE || this == OCCASIONAL;
   }
 
   int drawTime(SplittableRandom random) {

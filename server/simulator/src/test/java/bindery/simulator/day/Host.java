@@ -1,5 +1,6 @@
 package bindery.simulator.day;
 
+import bindery.base.Plural;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.kea.Disk;
 import bindery.simulator.kea.HaUpdate;
@@ -28,6 +29,7 @@ final class Host {
   private final Outage wrongClock;
   private boolean isKeaEnabled;
   private long secondsAhead;
+  private int reinstallations;
 
   Host(String name, Site site, Promises promises) {
     this.name = name;
@@ -76,6 +78,11 @@ final class Host {
 
   String name() {
     return name;
+  }
+
+  /** Returns what the feeder derives from the machine ID, which each installation changes. */
+  long machineId() {
+    return name.hashCode() + 1_000L * reinstallations;
   }
 
   InstantSource clock() {
@@ -135,6 +142,13 @@ final class Host {
     kea.leases().values().forEach(unread::addMissed);
   }
 
+  /** Installs the stopped host again. It keeps its address and Kea's configuration. */
+  void reinstall(boolean keepsLeases) {
+    reinstallations++;
+    disk.removeFilesIn(stateDirectory());
+    replaceLeaseFiles(keepsLeases ? kea::restoreLeaseFiles : kea::deleteLeaseFiles);
+  }
+
   // Failures
 
   void stopKeaFor(int seconds) {
@@ -156,6 +170,16 @@ final class Host {
     powerFailure.lastFor(seconds);
     kea.stop();
     feeder.onPowerLost();
+  }
+
+  /** Like {@link #powerOffFor}, but Kea's last rows have not reached the disk. */
+  void cutPowerFor(int seconds, int secondsOfRows) {
+    powerOffFor(seconds);
+    int lost = kea.loseLastRows(secondsOfRows);
+    site.story().addEvent("Host " + name + " loses power, and " + Plural.of(lost, "row"));
+    if (lost > 0) {
+      replaceLeaseFiles(() -> {});
+    }
   }
 
   private void onPowerReturned() {

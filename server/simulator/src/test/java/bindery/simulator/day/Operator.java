@@ -23,13 +23,14 @@ final class Operator {
   private final Site site;
   private final Agenda agenda;
   private int imports;
+  private boolean hasAddedSubnet;
 
   Operator(Site site) {
     this.site = site;
     agenda = site.agenda();
   }
 
-  private void copyLeasesTo(Host host) {
+  void copyLeasesTo(Host host) {
     host.replaceLeaseFiles(() -> host.kea().copyLeaseFilesFrom(site.otherThan(host).kea()));
   }
 
@@ -181,17 +182,37 @@ final class Operator {
     agenda.after(secondsUntilRestart, () -> host.feeder().stopFor(0));
   }
 
-  /** Adds the third link, once. The two servers of a pair always get the same subnets. */
+  /** Adds a link with as many customers as the others, once. */
   void addSubnet(boolean isOnAllHosts) {
-    if (site.links() > Site.INITIAL_LINKS) {
+    if (hasAddedSubnet) {
       site.story().addNoEffect(" the link exists");
       return;
     }
-    int link = site.addLink();
+    hasAddedSubnet = true;
+    site.clients().populate(addLink(1, isOnAllHosts), site.day().clientsPerLink());
+  }
+
+  void addLinkThatEmpties(int customers, boolean releases) {
+    int link = addLink(1, true);
+    site.clients().populate(link, customers);
+    agenda.after(
+        4 * Day.TICK,
+        "The customers of link " + link + " leave",
+        () -> site.clients().leaveLink(link, releases));
+  }
+
+  /** Moves the customers of a router's first link to a new one. Kea keeps the old subnet. */
+  void renumber(int router) {
+    site.clients().moveAll(router, addLink(router, true));
+  }
+
+  // The two servers of a pair always get the same subnets.
+  private int addLink(int router, boolean isOnAllHosts) {
+    int link = site.addLink(router);
     List<Host> hosts =
         isOnAllHosts || site.day().setup().isPair() ? site.hosts() : List.of(site.hostOf(link));
     hosts.forEach(host -> host.kea().configureLinks(link));
-    site.clients().populate(link, site.day().clientsPerLink());
+    return link;
   }
 
   void restoreClusterAfter(int seconds) {

@@ -11,6 +11,7 @@ import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds what events act on: two routers with their clients, the Kea hosts A and B, the cluster and
- * the operator. At the start of the day, both routers use host A. Router 2 has link 2, and router 1
- * all other links.
+ * the operator. At the start of the day, both routers use host A. Router 1 has link 1, and router 2
+ * has link 2.
  */
 final class Site {
   static final int INITIAL_LINKS = 2;
@@ -35,11 +36,13 @@ final class Site {
   private final Host hostA;
   private final Host hostB;
   private final Map<Integer, Host> hostByRouter = new HashMap<>();
+  // The router of each link, from link 1 on.
+  private final List<Integer> routers = new ArrayList<>(List.of(1, 2));
   private final Clients clients;
   private final Operator operator;
+  private final PlannedJobs jobs;
   private final Failures failures;
   private final Optional<KeaPair> pair;
-  private int links = INITIAL_LINKS;
   private int level = BindingStore.LEVEL_SUPPORTED;
   private int firstFeederDelay;
   private long randomNumbers;
@@ -58,6 +61,7 @@ final class Site {
     hostByRouter.put(2, hostA);
     clients = new Clients(this, promises);
     operator = new Operator(this);
+    jobs = new PlannedJobs(this);
     failures = new Failures(this);
     pair =
         day.setup().isPair()
@@ -111,6 +115,10 @@ final class Site {
     return operator;
   }
 
+  PlannedJobs jobs() {
+    return jobs;
+  }
+
   Failures failures() {
     return failures;
   }
@@ -133,8 +141,8 @@ final class Site {
     return Objects.requireNonNull(hostByRouter.get(routerOf(link)));
   }
 
-  private static int routerOf(int link) {
-    return link == 2 ? 2 : 1;
+  private int routerOf(int link) {
+    return routers.get(link - 1);
   }
 
   /** Returns the host that no router uses. */
@@ -158,12 +166,13 @@ final class Site {
   }
 
   int links() {
-    return links;
+    return routers.size();
   }
 
   /** Returns the number of the new link. */
-  int addLink() {
-    return ++links;
+  int addLink(int router) {
+    routers.add(router);
+    return links();
   }
 
   void pointRouter(int router, Host host, Clients.Reaction reaction) {

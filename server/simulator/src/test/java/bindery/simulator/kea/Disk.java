@@ -75,6 +75,19 @@ public final class Disk {
     }
   }
 
+  public void removeFilesIn(Path directory) {
+    listFiles().stream().filter(file -> file.startsWith(directory)).forEach(this::remove);
+  }
+
+  /** Cuts the last lines off a file, which keeps its inode. */
+  void removeLastLines(Path file, int count) {
+    List<String> lines = read(file).lines().map(line -> line + "\n").toList();
+    write(
+        file,
+        String.join("", lines.subList(0, lines.size() - count)),
+        StandardOpenOption.TRUNCATE_EXISTING);
+  }
+
   private Path newTrashPath() {
     return trash.resolve(Integer.toString(trashFiles++));
   }

@@ -41,6 +41,8 @@ public final class KeaModel {
   // In the order in which Kea loads them. The first is the result of the last cleanup.
   private static final List<String> LEASE_FILES = List.of(LEASE_FILE + ".2", LEASE_FILE);
   private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(30);
+  // Kea does not sync its lease file, and Linux writes a changed page within this time.
+  private static final int WRITEBACK_SECONDS = 30;
 
   private final Disk disk;
   private final InstantSource clock;
@@ -50,6 +52,8 @@ public final class KeaModel {
   private final Map<Integer, Integer> nextIndexByLink = new HashMap<>();
   private final List<Consumer<Lease>> rowListeners = new ArrayList<>();
   private final List<Consumer<HaUpdate>> updateListeners = new ArrayList<>();
+  // When each row was appended to the current lease file, by the monotonic clock.
+  private final List<Long> appendedMillis = new ArrayList<>();
   private KeaSettings settings;
   private Path leaseDirectory;
   private int moves;
@@ -280,6 +284,7 @@ public final class KeaModel {
 
   private void appendRow(Lease row) {
     disk.append(leaseFile(), row.toCsvRow());
+    appendedMillis.add(uptimeMillis.getAsLong());
     rowListeners.forEach(listener -> listener.accept(row));
   }
 
@@ -341,7 +346,28 @@ public final class KeaModel {
             .collect(Collectors.joining());
     disk.replace(leaseDirectory.resolve(LEASE_FILES.get(0)), Lease.CSV_HEADER + rows);
     disk.replace(leaseFile(), Lease.CSV_HEADER);
+    appendedMillis.clear();
     return true;
+  }
+
+  /**
+   * Stops the server, and removes the end of its lease file, as a power cut does. The rows of the
+   * last 30 s count as evenly spread over that time.
+   *
+   * @param seconds the time whose rows are lost, at most 30
+   * @return the number of lost rows
+   */
+  public int loseLastRows(int seconds) {
+    stop();
+    long sinceMillis = uptimeMillis.getAsLong() - WRITEBACK_SECONDS * 1_000L;
+    long recent = appendedMillis.stream().filter(millis -> millis >= sinceMillis).count();
+    int lost = (int) Math.ceil((double) (recent * seconds) / WRITEBACK_SECONDS);
+    appendedMillis.clear();
+    if (lost > 0) {
+      disk.removeLastLines(leaseFile(), lost);
+      loadLeases();
+    }
+    return lost;
   }
 
   // What an operator does
@@ -374,10 +400,21 @@ public final class KeaModel {
     copyLeaseFiles(other.leaseDirectory);
   }
 
+  /** Stops the server, and replaces its lease files with copies of themselves. */
+  public void restoreLeaseFiles() {
+    stop();
+    appendedMillis.clear();
+    LEASE_FILES.stream()
+        .map(leaseDirectory::resolve)
+        .filter(Files::exists)
+        .forEach(file -> disk.replace(file, Disk.read(file)));
+  }
+
   /** Stops the server, and deletes its lease files. */
   public void deleteLeaseFiles() {
     stop();
     LEASE_FILES.forEach(name -> disk.remove(leaseDirectory.resolve(name)));
+    appendedMillis.clear();
     leases.clear();
   }
 
@@ -401,6 +438,7 @@ public final class KeaModel {
     return () -> {
       stop();
       revertDisk.run();
+      appendedMillis.clear();
       settings = savedSettings;
       leaseDirectory = savedDirectory;
       loadLeases();
