@@ -264,14 +264,14 @@ groups:
         annotations:
           summary: "source {{ $labels.source }} has the warning {{ $labels.warning }}; run bindery status for details"
           runbook: docs/monitor.md#binderysourcewarning
-      # Leases that a resync omitted are on hold.
+      # Leases that a resync omitted or had in an older version are on hold.
       - alert: BinderySweepHeld
         expr: max by (job) (bindery_jobs{kind="sweep_held"}) > 0
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "a resync is on hold because it omitted leases that may be in use; if Kea has lost its leases, stop Kea now"
+          summary: "a DHCP server may have lost leases, which are on hold; run bindery health now, which says whether to stop the server or leave it running"
           runbook: docs/monitor.md#binderysweepheld
       # A node rejected an update in the last 10 minutes.
       - alert: BinderyFeedRejects

@@ -357,7 +357,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, severity: warning }
             exp_annotations:
-              summary: "a resync is on hold because it omitted leases that may be in use; if Kea has lost its leases, stop Kea now"
+              summary: "a DHCP server may have lost leases, which are on hold; run bindery health now, which says whether to stop the server or leave it running"
               runbook: docs/monitor.md#binderysweepheld
   - name: BinderyFeedRejects
     interval: 1m

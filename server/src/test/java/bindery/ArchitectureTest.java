@@ -9,6 +9,7 @@ import bindery.base.BackgroundRunner;
 import bindery.feeder.FeedInput;
 import bindery.feeder.tail.LeaseJournal;
 import bindery.raft.ratis.RatisInternals;
+import bindery.store.apply.OlderVersionFinder;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.AnswerClocks;
@@ -239,6 +240,7 @@ final class ArchitectureTest {
                               StoredLease.class,
                               LeaseDescription.class,
                               EncodedClientData.class,
+                              OlderVersionFinder.class,
                               UnchangedDetector.class))));
 
   @ArchTest

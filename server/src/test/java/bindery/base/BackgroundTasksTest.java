@@ -64,7 +64,7 @@ final class BackgroundTasksTest {
           apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub
           memory-probe tls-reload config-reload node-report problem-check readiness-check
           metric-history read-point-refresh suppressed-warnings active-query-check
-          kea-source-check kea-link-import kea-checks kea-maintenance
+          kea-source-check kea-link-import kea-checks kea-maintenance kea-last-grants
           """
               .split("\\s+"));
 

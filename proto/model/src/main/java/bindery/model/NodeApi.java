@@ -17,5 +17,11 @@ public final class NodeApi {
    */
   public static final String HELD_EPOCH = "held epoch ";
 
+  /**
+   * Begins the message of a feed stream that the node has ended because a resync would set several
+   * live leases back to earlier grants.
+   */
+  public static final String SERVER_WENT_BACK = "the DHCP server has gone back";
+
   private NodeApi() {}
 }

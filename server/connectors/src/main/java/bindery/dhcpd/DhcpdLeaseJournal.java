@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.LongSupplier;
 
 /** Opens an ISC dhcpd lease file for tailing. */
@@ -36,5 +37,11 @@ public final class DhcpdLeaseJournal implements LeaseJournal {
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
     return DhcpdLeaseTail.resume(file, position, pollInterval, nanoClock);
+  }
+
+  // dhcpd syncs its file before it replies, and each rewrite can reuse an inode number.
+  @Override
+  public boolean hasLost(FilePosition entry, Instant readAt) {
+    return false;
   }
 }

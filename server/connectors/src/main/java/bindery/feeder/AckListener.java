@@ -14,6 +14,9 @@ public interface AckListener {
   /** Called when items are on disk at a majority and visible to all later queries. */
   void committed(Committed items);
 
+  /** Called when a node has ended the stream permanently, so that a waiting owner can react. */
+  default void failed() {}
+
   /**
    * A range of committed items.
    *

@@ -270,6 +270,9 @@ public final class FeedStream implements AutoCloseable {
       return OptionalLong.empty();
     }
     options.onQueued().accept(item);
+    if (pacer != null) {
+      pacer.recordItem(item, scheduler.nanoTime());
+    }
     long sequence = outbox().put(item);
     sendPending();
     return OptionalLong.of(sequence);
@@ -433,10 +436,10 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  /** Fails the stream of a guest that now has the name, and needs a new session for it. */
-  synchronized void endForTakeover() {
+  /** Fails the stream of a feeder that needs a new session with another role. */
+  synchronized void endForNewSession(String reason) {
     if (failure == null) {
-      fail(new ApiException(Kind.FENCED, "this guest takes over the feeder's name"));
+      fail(new ApiException(Kind.FENCED, reason));
     }
   }
 
@@ -622,10 +625,15 @@ public final class FeedStream implements AutoCloseable {
     @Override
     public void onClosed(FeedCall from, Status status) {
       synchronized (FeedStream.this) {
-        if (from == call && !closed && failure == null) {
-          onCallFailed(from, status);
+        if (from != call || closed || failure != null) {
+          return;
+        }
+        onCallFailed(from, status);
+        if (failure == null) {
+          return;
         }
       }
+      listener.failed();
     }
   }
 }

@@ -12,7 +12,8 @@ import bindery.v1.Open;
  *     resume can use {@link System#currentTimeMillis}
  * @param instance identifies this run of a feeder that waits for its name; 0 to displace any other
  *     session
- * @param role the fields of the request that make the session a guest's, a takeover or an import
+ * @param role the fields of the request that make the session a guest's, a takeover or an import,
+ *     or say that the server has lost leases
  */
 public record FeederId(String source, String feeder, long epoch, long instance, Open role) {
   public FeederId(String source, String feeder, long epoch) {
@@ -27,6 +28,16 @@ public record FeederId(String source, String feeder, long epoch, long instance, 
   public FeederId asImport() {
     return new FeederId(
         source, feeder, epoch, instance, role.toBuilder().setDefersToRunningFeeder(true).build());
+  }
+
+  /** Returns the identity of a session whose first resync puts the server's lost leases on hold. */
+  FeederId afterLoss() {
+    Open.Builder holding = role.toBuilder().setServerWentBack(true).clearReplacesInstance();
+    return new FeederId(source, feeder, epoch, instance, holding.build());
+  }
+
+  boolean followsLoss() {
+    return role.getServerWentBack();
   }
 
   FeederId withEpoch(long next) {

@@ -6,6 +6,7 @@ import bindery.apiclient.ServerList;
 import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.model.LineLimit;
+import bindery.model.NodeApi;
 import bindery.v1.CheckFeederResponse;
 import java.io.IOException;
 import java.time.Duration;
@@ -20,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the sessions of a long-running feeder, one after another. It chooses their epochs, waits
  * through any cluster outage, feeds as a guest or waits while another program uses the feeder's
- * name, and starts over after a takeover or a restore of the cluster. A {@link Feeder} supplies the
- * updates.
+ * name, and starts over after a takeover, a restore of the cluster, or a loss of leases at the
+ * server. A {@link Feeder} supplies the updates.
  *
  * <p>One thread calls {@link #run}, and all methods of the feeder run on that thread.
  */
@@ -101,6 +102,8 @@ public final class FeederLifecycle {
   private final FeederNameGuard guard;
   private final LineLimit guestLogLimit;
   private volatile @Nullable FeedStream stream;
+  // From the evidence of a loss until the cluster has stored that the next resync starts a hold.
+  private volatile boolean needsHold;
 
   // Accessed only by the running thread.
   private long epoch;
@@ -124,6 +127,36 @@ public final class FeederLifecycle {
   }
 
   /**
+   * Ends the session, so that the next one begins with a resync that puts on hold what the server
+   * lacks or has in an older version. Thread-safe.
+   *
+   * @param evidence says for the log how the feeder knows that its server has lost leases
+   */
+  public void holdLostLeases(String evidence) {
+    LOG.warn(
+        "event=server_went_back {}; the next resync puts the lost leases on hold, so that"
+            + " routers still get them; see docs/troubleshoot.md#a-sweep-is-held",
+        evidence);
+    needsHold = true;
+    endSessionForHold();
+  }
+
+  private void endSessionForHold() {
+    FeedStream current = stream;
+    if (needsHold && current != null) {
+      current.endForNewSession(NodeApi.SERVER_WENT_BACK);
+    }
+  }
+
+  /**
+   * Returns true while a resync must wait for the session of {@link #holdLostLeases}. A guest need
+   * not wait, because it removes nothing. Thread-safe.
+   */
+  public boolean awaitsHold() {
+    return needsHold && !guard.isWaiting();
+  }
+
+  /**
    * Runs sessions until the feeder stops.
    *
    * @param savedEpoch the epoch to resume; empty to start over
@@ -142,20 +175,24 @@ public final class FeederLifecycle {
         continue;
       }
       claim.takeover().ifPresent(feeder::onTakeover);
-      if (claim.takeover().isPresent() || claim.id().isGuest()) {
-        epoch = Math.max(epoch, claim.id().epoch());
+      if (claim.id().isGuest() || claim.id().role().getTakesOver()) {
+        needsHold = false; // a guest removes nothing, and a takeover starts a hold anyway
+      }
+      FeederId id = needsHold ? claim.id().afterLoss() : claim.id();
+      if (claim.takeover().isPresent() || id.isGuest() || id.followsLoss()) {
+        epoch = Math.max(epoch, id.epoch());
         isResuming = false;
       }
       if (!isResuming) {
         epoch = feeder.reserveEpoch(Math.max(scheduler.millis(), epoch + 1));
       }
-      if (claim.id().isGuest()) {
-        runGuestSession(feeder, claim.id().withEpoch(epoch));
+      if (id.isGuest()) {
+        runGuestSession(feeder, id.withEpoch(epoch));
         continue;
       }
       long startNanos = scheduler.nanoTime();
       try {
-        runSession(feeder, claim.id().withEpoch(epoch), isResuming);
+        runSession(feeder, id.withEpoch(epoch), isResuming);
         isResuming = false;
       } catch (ApiException e) {
         if (!wasOpen && SessionErrors.isNameInUse(e)) {
@@ -176,10 +213,25 @@ public final class FeederLifecycle {
     try (FeedStream opened = open(feeder, id, feeder.beforeSession(isResuming))) {
       wasOpen = true;
       guard.onOpened();
+      if (id.followsLoss()) {
+        onHoldRequested(opened.opened().getPrevious());
+      }
       stream = opened;
+      endSessionForHold(); // the evidence may have arrived during the open
       feeder.feed(opened, isResuming);
     } finally {
       stream = null;
+    }
+  }
+
+  private void onHoldRequested(CheckFeederResponse previous) {
+    needsHold = false;
+    if (!previous.getCanHold() && previous.getEpoch() != 0) {
+      LOG.warn(
+          "event=server_went_back the cluster cannot put the lost leases on hold, and follows the"
+              + " DHCP server (expected nodes newer than 0.9.0, cluster level 10 or higher, and a"
+              + " feeder that has reported the source's recent grants); the leases return when"
+              + " their clients renew");
     }
   }
 
@@ -197,7 +249,7 @@ public final class FeederLifecycle {
             guard.poll();
             FeedStream current = session.get();
             if (current != null && guard.holdsName()) {
-              current.endForTakeover();
+              current.endForNewSession("this guest takes over the feeder's name");
             }
           });
       try (FeedStream opened = open(feeder, id, feeder.beforeSession(false))) {
@@ -255,6 +307,12 @@ public final class FeederLifecycle {
     if (conflict.isPresent()) {
       feeder.onEpochRaised(conflict.get(), failure);
       epoch = Math.max(epoch, SessionErrors.heldEpoch(failure));
+      return;
+    }
+    if (SessionErrors.hasServerGoneBack(failure)) {
+      if (!needsHold) {
+        holdLostLeases(failure.getMessage() + ", as after a return to an older lease file");
+      }
       return;
     }
     switch (failure.kind()) {

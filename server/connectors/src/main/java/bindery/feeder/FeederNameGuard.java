@@ -114,6 +114,7 @@ public final class FeederNameGuard {
         Open.newBuilder()
             .setGuestIdentity(identity)
             .setHost(host)
+            .setCanRepeatResync(true)
             .setTakesOver(takesOver && rival.isLongRunning());
     replacesInstance.ifPresent(role::setReplacesInstance);
     FeederId id = new FeederId(source, feeder, last.getEpoch(), instance, role.build());

@@ -26,6 +26,12 @@ public final class SessionErrors {
     return String.valueOf(failure.getMessage()).contains(NodeApi.HELD_EPOCH);
   }
 
+  /** Returns whether a session has ended so that the next can put lost leases on hold. */
+  public static boolean hasServerGoneBack(ApiException failure) {
+    return failure.kind() == Kind.FENCED
+        && String.valueOf(failure.getMessage()).contains(NodeApi.SERVER_WENT_BACK);
+  }
+
   /** Returns whether the node refused to displace another program's session. */
   public static boolean isNameInUse(ApiException failure) {
     return Status.fromThrowable(failure).getCode() == Status.Code.ALREADY_EXISTS;

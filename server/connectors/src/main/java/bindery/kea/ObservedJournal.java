@@ -7,6 +7,7 @@ import bindery.feeder.tail.LeaseJournal;
 import bindery.v1.Exchange;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,11 @@ record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implem
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
     return new ObservedTail(journal.resume(position), listener);
+  }
+
+  @Override
+  public boolean hasLost(FilePosition entry, Instant readAt) throws IOException {
+    return journal.hasLost(entry, readAt);
   }
 
   private record ObservedTail(Tail tail, Consumer<Exchange> listener) implements Tail {

@@ -29,6 +29,7 @@ import java.util.function.Supplier;
  */
 final class CheckFeederHandler implements AutoCloseable {
   private static final int QUEUED_MAX = 4_096;
+  private static final long OWN_GRANT_AGE_SECONDS_MAX = 300;
 
   private final Supplier<CompletableFuture<?>> barrier;
   private final Supplier<StoreView> views;
@@ -127,13 +128,16 @@ final class CheckFeederHandler implements AutoCloseable {
     boolean wasGuest = open.getGuestOf().isEmpty() && previous.getGuest().getEpoch() != 0;
     // Without an instance to replace, a takeover follows the feeder's own start or reload.
     boolean isRequested = open.getTakesOver() ? !open.hasReplacesInstance() : !wasGuest;
+    // For the store, a server that has gone back takes over from its own lost state. That takeover
+    // is requested and from the same host, so it leaves no former owner.
+    boolean startsHold = open.getServerWentBack() && previous.getCanHold();
     return OpenSession.newBuilder()
         .setSource(open.getSource())
         .setFeeder(open.getFeeder())
         .setEpoch(open.getEpoch())
         .setLongRunning(open.getMode() == Open.Mode.LONG_RUNNING)
         .setGuestOf(open.getGuestOf())
-        .setTakesOver(open.getTakesOver() || wasGuest)
+        .setTakesOver(open.getTakesOver() || wasGuest || startsHold)
         .setFormerGuest(wasGuest ? previous.getGuest().getName() : "")
         .setHost(open.getHost())
         .setIsRequested(isRequested)
@@ -184,6 +188,7 @@ final class CheckFeederHandler implements AutoCloseable {
             response.getHasRunningFeeder() || repairsImports(source, feeder));
         if (feeder.getName().equals(request.getFeeder())) {
           addSession(source, feeder, response);
+          response.setCanHold(view.rules().protectsUnseenGrants() && reportsGrants(source, feeder));
         } else if (view.rules().tracksCoverage() && isEndedImport(source, feeder)) {
           // Older levels do not store which feeders are live, and two would trigger each other.
           addImportIfLatest(source, feeder, response);
@@ -227,6 +232,16 @@ final class CheckFeederHandler implements AutoCloseable {
           .setNewestCltt(connection.getNewestCltt())
           .setObservedSince(connection.getGrantsObservedSince());
     }
+  }
+
+  // A hold makes history unknown from the feeder's last grant. For the feeder of a standby, that
+  // can
+  // be months ago.
+  private static boolean reportsGrants(Source source, Feeder feeder) {
+    return source.getFeedersList().stream()
+        .filter(SourceMode::isLive)
+        .allMatch(
+            other -> other.getLastGrant() - feeder.getLastGrant() <= OWN_GRANT_AGE_SECONDS_MAX);
   }
 
   private void addImportIfLatest(

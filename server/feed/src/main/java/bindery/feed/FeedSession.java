@@ -10,6 +10,7 @@ import bindery.grpc.GrpcErrors;
 import bindery.grpc.Proposer;
 import bindery.grpc.RequestMessageGuard;
 import bindery.log.v1.Command;
+import bindery.log.v1.Item;
 import bindery.log.v1.Result;
 import bindery.model.Bytes;
 import bindery.model.LineLimit;
@@ -32,7 +33,9 @@ import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   @GuardedBy("this") private @Nullable SessionActivity activity;
 
   @GuardedBy("this") private @Nullable UnchangedFilter unchangedFilter;
+
+  @GuardedBy("this") private @Nullable OlderVersionCounter olderVersions;
 
   @GuardedBy("this") private long nextSequence;
 
@@ -310,6 +315,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         unchangedFilter =
             new UnchangedFilter(
                 views, open.getSource(), open.getFeeder(), result.getOpen().getSession());
+        olderVersions = new OlderVersionCounter(views, open, result.getOpen().getSession());
         activity =
             new SessionActivity(
                 open,
@@ -369,6 +375,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       return;
     }
     MappedBatch mapped = map(removesNothing ? withIncompleteResyncs(batch) : batch);
+    Optional<Status> refusal = olderVersions().refusal();
+    if (refusal.isPresent()) {
+      close(refusal.get());
+      return;
+    }
     long expected;
     String source;
     synchronized (this) {
@@ -438,7 +449,18 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     return MappedBatch.map(
         batch,
         priority,
-        items -> isInResync ? filter.filter(first, items) : filter.pass(first, items));
+        items -> {
+          if (!isInResync) {
+            return filter.pass(first, items);
+          }
+          List<Item> filtered = filter.filter(first, items);
+          olderVersions().count(first, filtered);
+          return filtered;
+        });
+  }
+
+  private synchronized OlderVersionCounter olderVersions() {
+    return Objects.requireNonNull(olderVersions, "the session is open");
   }
 
   @Override

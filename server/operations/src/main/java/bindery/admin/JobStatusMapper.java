@@ -6,6 +6,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
+import bindery.store.StoreView;
 import bindery.v1.JobStatus;
 import java.util.List;
 
@@ -25,9 +26,13 @@ public final class JobStatusMapper {
         .build();
   }
 
-  /** Like {@link #toProto(Job)}, but also names the feeder that caused a sweep. */
-  public static JobStatus toProto(Job job, List<Source> sources) {
-    return toProto(job).toBuilder().addAllFeeders(findFeeders(job.getSweep(), sources)).build();
+  /** Like {@link #toProto(Job)}, but also names a sweep's feeder, and says if a hold is small. */
+  public static JobStatus toProto(Job job, StoreView view) {
+    Sweep sweep = job.getSweep();
+    return toProto(job).toBuilder()
+        .addAllFeeders(findFeeders(sweep, view.sources()))
+        .setWithinLimits(sweep.getPhase() == Sweep.Phase.HELD && view.isWithinLimits(sweep))
+        .build();
   }
 
   // Each resync has its own generation, but a feeder stores only that of its last one.
@@ -72,6 +77,6 @@ public final class JobStatusMapper {
         + " of its "
         + Plural.of(held.getLive(), "live lease")
         + ". "
-        + HeldSweepAdvice.forSource(held.getSource());
+        + HeldSweepAdvice.forSource(held.getSource(), held.getWithinLimits());
   }
 }

@@ -116,7 +116,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     }
     warnings.forEach(warning -> status.addWarnings(warning.text()));
     for (Job job : view.jobs()) {
-      JobStatus jobStatus = JobStatusMapper.toProto(job, view.sources());
+      JobStatus jobStatus = JobStatusMapper.toProto(job, view);
       status.addJobs(jobStatus);
       if (jobStatus.getKind() == JobStatus.Kind.SWEEP_HELD) {
         status.addWarnings(JobStatusMapper.heldSweepWarning(jobStatus));

@@ -171,6 +171,15 @@ final class SimulatedFeeder implements ClusterFeed {
     return delivery;
   }
 
+  // This model has no sessions, so its cluster always follows Kea.
+  @Override
+  public void holdLostLeases(String evidence) {}
+
+  @Override
+  public boolean awaitsHold() {
+    return false;
+  }
+
   @Override
   public boolean isLagging() {
     return false;

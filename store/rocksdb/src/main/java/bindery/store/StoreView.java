@@ -5,14 +5,17 @@ import bindery.log.v1.Identity;
 import bindery.log.v1.Job;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
+import bindery.log.v1.Sweep;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.store.apply.OlderVersionFinder;
 import bindery.store.apply.UnchangedDetector;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.diagnostics.SourceObserver;
+import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.job.RetentionPurge;
 import bindery.store.apply.lease.LinkResolver;
@@ -391,6 +394,11 @@ public final class StoreView implements AutoCloseable {
     return metadata.jobs.get(checkOpen(), rows -> List.copyOf(new PendingJobs(rows).all()));
   }
 
+  /** Returns true if a sweep omits so few leases that their number alone needs no approval. */
+  public boolean isWithinLimits(Sweep sweep) {
+    return !JobLimits.STANDARD.isExceededBy(sweep.getGoing(), sweep.getLive(), settings(), rules());
+  }
+
   /**
    * Returns true if the purge may have work. Reflects the live store, not this snapshot; the next
    * purge step corrects a false positive.
@@ -552,6 +560,12 @@ public final class StoreView implements AutoCloseable {
   public synchronized Optional<UnchangedDetector> unchangedDetector(
       String source, String feeder, long session) {
     return UnchangedDetector.open(checkOpen(), time, source, feeder, session);
+  }
+
+  /** Returns a finder for a feeder's resync, which is valid until this view is closed. */
+  public synchronized Optional<OlderVersionFinder> olderVersionFinder(
+      String source, String feeder) {
+    return OlderVersionFinder.open(checkOpen(), time, source, feeder);
   }
 
   /**

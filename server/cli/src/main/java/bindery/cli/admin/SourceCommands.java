@@ -4,7 +4,6 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
 import bindery.argument.ArgumentConverters.Name;
-import bindery.base.HeldSweepAdvice;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
@@ -26,8 +25,8 @@ public abstract sealed class SourceCommands extends BaseCommand {
   static final String RUNNING_FEEDER_HELP =
       "Stop its feeders first: a running feeder creates the source again, and resyncs.";
   static final String WRONG_SWEEP_HELP =
-      HeldSweepAdvice.STOP_KEA
-          + ". Do not accept the sweep before that, or if an old file was imported.";
+      "Do not accept the sweep while clients may still use these leases, or if an old file was"
+          + " imported.";
 
   @Mixin private ApiArguments api = new ApiArguments();
 
@@ -63,6 +62,10 @@ public abstract sealed class SourceCommands extends BaseCommand {
         "Removes the leases that a source's resync omitted and that are on hold. On a terminal,"
             + " it first shows their number and the feeder that omitted them, and asks.",
         WRONG_SWEEP_HELP,
+        "If Kea has lost more leases than a sweep may remove, stop Kea now, and give it its leases"
+            + " back (docs/recover.md#give-kea-its-leases-back). If it has lost only a few, leave it"
+            + " running: the hold ends when they have been renewed or have expired. bindery health"
+            + " says which applies.",
         "See --sweep-limit in bindery settings set for when a sweep is put on hold."
       },
       footer = {"", "Example: bindery source accept-sweep kea1"},

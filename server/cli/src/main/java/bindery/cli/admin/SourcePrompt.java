@@ -1,6 +1,7 @@
 package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
+import bindery.base.HeldSweepAdvice;
 import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
@@ -44,7 +45,9 @@ record SourcePrompt(PromptContext context, String source) {
                     Plural.of(hold.getLive(), "valid lease"),
                     source),
             "This deletes them. Relays then withdraw their routes.",
-            SourceCommands.WRONG_SWEEP_HELP),
+            HeldSweepAdvice.forServer(hold.getWithinLimits())
+                + ". "
+                + SourceCommands.WRONG_SWEEP_HELP),
         "Delete " + Plural.of(hold.getGoing(), "lease") + "?");
     // Another resync can have ended while the question was on the screen.
     long current = fetchHold().getGoing();

@@ -37,7 +37,9 @@ final class SweepSummary {
     if (sweep.getKind() == JobStatus.Kind.SWEEP_HELD) {
       return String.format(
           "Resync finished, but it would remove %s of %s. They are on hold. %s",
-          toRemove, Plural.of(sweep.getLive(), "lease"), HeldSweepAdvice.forSource(source));
+          toRemove,
+          Plural.of(sweep.getLive(), "lease"),
+          HeldSweepAdvice.forSource(source, sweep.getWithinLimits()));
     }
     return toRemove == 0
         ? "Resync finished. No lease was removed."

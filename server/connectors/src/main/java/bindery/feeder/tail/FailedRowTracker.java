@@ -118,8 +118,8 @@ final class FailedRowTracker {
     String message =
         FindingSender.toMessageText(shownFailure, PROBLEM_CHARS_MAX)
             + ". The lease in this row may be missing from answers. Meanwhile, a resync removes no"
-            + " lease, and the source's history is unknown. This ends when the DHCP server has"
-            + " cleaned up its lease file. If the row stays, correct or delete its lease in the"
+            + " lease, and the source's history is unknown. Let the DHCP server rewrite its"
+            + " lease file (docs/troubleshoot.md#a-row-cannot-be-fed). If the row stays, correct or delete its lease in the"
             + " server, and reload the feeder";
     return List.of(
         Finding.newBuilder()

@@ -16,6 +16,7 @@ import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FilePosition;
 import bindery.feeder.FindingSender;
 import bindery.feeder.SessionErrors;
 import bindery.feeder.SourceWatcher;
@@ -264,6 +265,9 @@ public final class LeaseFileTailer {
   public void run() throws IOException, ApiException, InterruptedException {
     checkDirectories();
     journal.check();
+    // The cluster may be down for hours after a power cut, and a cleanup would remove the evidence.
+    Optional<SavedPosition> saved = loadPosition();
+    saved.ifPresent(from -> holdIfLost(from.position(), positionFile.orElseThrow().savedAt()));
     // Each task can block on the cluster, the server or the file, so each has a thread.
     try (BackgroundRunner runner =
         scheduler.newRunner(
@@ -288,7 +292,6 @@ public final class LeaseFileTailer {
             FindingSender.INTERVAL,
             () -> sendFindings(to, findings()));
       }
-      Optional<SavedPosition> saved = loadPosition();
       lifecycle.run(new Sessions(saved), saved.stream().mapToLong(SavedPosition::epoch).findAny());
     } catch (InterruptedException e) {
       if (!state.isStopping()) {
@@ -383,6 +386,18 @@ public final class LeaseFileTailer {
     }
   }
 
+  private void holdIfLost(FilePosition lastRead, Instant readAt) {
+    try {
+      if (journal.hasLost(lastRead, readAt)) {
+        lifecycle.holdLostLeases(
+            "%s has lost its last rows, as after a power cut: line %s was read, and is gone"
+                .formatted(options.file(), lastRead.line()));
+      }
+    } catch (IOException e) {
+      LOG.debug("cannot search the lease file for the row last read; the resync reports why", e);
+    }
+  }
+
   private void awaitReady(BackgroundTask backgroundTask) throws InterruptedException {
     state.beginPreparing();
     try {
@@ -434,7 +449,8 @@ public final class LeaseFileTailer {
               reporter,
               scheduler,
               () -> !probesServer && watcher.areHeartbeatsExpected(),
-              uptime);
+              uptime,
+              lastRead -> holdIfLost(lastRead, scheduler.instant()));
     }
 
     @Override

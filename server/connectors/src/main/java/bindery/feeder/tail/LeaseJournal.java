@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +29,14 @@ public interface LeaseJournal {
    * @throws GapException if that entry no longer exists
    */
   Tail resume(FilePosition position) throws IOException, GapException;
+
+  /**
+   * Returns true if the server's file has lost an entry that was read from it, as in a power cut.
+   * Returns false if the server may have removed that entry itself. May read the whole file.
+   *
+   * @param readAt a time at which the file still had the entry
+   */
+  boolean hasLost(FilePosition entry, Instant readAt) throws IOException;
 
   /**
    * Returns each entry once and in order as the server appends it, across file rotations. Not

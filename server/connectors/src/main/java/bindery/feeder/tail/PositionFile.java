@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.Optional;
 
 /**
@@ -78,6 +79,11 @@ public final class PositionFile {
   /** Durably replaces the saved position. After a failure, the old one may remain. */
   void save(SavedPosition position) throws IOException {
     DurableFiles.write(file, position.format());
+  }
+
+  /** Returns when the position was saved, or 1970 if that is unknown. */
+  Instant savedAt() {
+    return Instant.ofEpochMilli(file.toFile().lastModified());
   }
 
   /** Deletes the saved position, so that the next start runs a full resync. */

@@ -11,6 +11,7 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeedTracker.EntryLocation;
+import bindery.feeder.FilePosition;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.v1.Alive;
@@ -55,6 +56,7 @@ final class TailerSession {
   private final FailedRowTracker failedRows;
   private final TailerState state;
   private final Consumer<String> reporter;
+  private final Consumer<FilePosition> lossCheck;
   private final Optional<PositionFile> positionFile;
   private final Scheduler scheduler;
   private final LineLimit rowWarnings;
@@ -99,6 +101,8 @@ final class TailerSession {
    * @param confirmsWithHeartbeats whether each confirmation needs a heartbeat, because the cluster
    *     expects them and no task probes the server
    * @param uptime see {@link LeaseFileTailer#limitConfirmationsTo}
+   * @param lossCheck receives the last row before a gap, and ends the session if the file has lost
+   *     it
    */
   record Context(
       TailerOptions options,
@@ -111,7 +115,8 @@ final class TailerSession {
       Consumer<String> reporter,
       Scheduler scheduler,
       BooleanSupplier confirmsWithHeartbeats,
-      Supplier<Optional<ServerUptime>> uptime) {}
+      Supplier<Optional<ServerUptime>> uptime,
+      Consumer<FilePosition> lossCheck) {}
 
   TailerSession(Context context, FeedStream stream) {
     options = context.options();
@@ -121,6 +126,7 @@ final class TailerSession {
     state = context.state();
     positionFile = context.positionFile();
     reporter = context.reporter();
+    lossCheck = context.lossCheck();
     scheduler = context.scheduler();
     rowWarnings = new LineLimit(10, Duration.ofMinutes(1), scheduler::nanoTime);
     missingWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
@@ -219,7 +225,9 @@ final class TailerSession {
       }
     } catch (GapException | IOException e) {
       if (!state.isStopping()) {
+        Optional<FilePosition> lastRead = tail == null ? Optional.empty() : tail.position();
         onGap(e);
+        lastRead.ifPresent(lossCheck);
       }
     }
   }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -62,5 +63,10 @@ public final class KeaLeaseJournal implements LeaseJournal {
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
     return KeaLeaseTail.resume(file, position, pollInterval, variables, nanoClock);
+  }
+
+  @Override
+  public boolean hasLost(FilePosition entry, Instant readAt) throws IOException {
+    return LostRowDetector.hasLost(file, entry, readAt);
   }
 }

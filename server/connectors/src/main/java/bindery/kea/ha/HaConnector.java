@@ -5,6 +5,7 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.FeederChecker;
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeederEnvironment;
@@ -22,6 +23,7 @@ import bindery.kea.ha.listener.HaPages;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.reconcile.HaMaintenanceLoop;
+import bindery.kea.ha.reconcile.RecentGrants;
 import bindery.kea.ha.reconcile.ReconciliationReporter;
 import bindery.kea.ha.server.KeaClient;
 import bindery.kea.ha.state.AsyncFileWriter;
@@ -68,6 +70,7 @@ public final class HaConnector implements AutoCloseable {
   private static final Duration SWEEP_COUNT_TIMEOUT = Duration.ofMinutes(30);
   private static final Duration ACK_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration SAVE_INTERVAL = Duration.ofSeconds(1);
   private static final int QUEUED_BYTES_MAX = 24 << 20;
 
   private final Scheduler scheduler;
@@ -80,6 +83,8 @@ public final class HaConnector implements AutoCloseable {
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
   private final ReconciliationReporter reporter;
+  private final RecentGrants recentGrants;
+  private final BackgroundRunner grantSaver;
 
   @GuardedBy("this") private boolean isClosed;
 
@@ -93,7 +98,8 @@ public final class HaConnector implements AutoCloseable {
       PrometheusRegistry registry,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
-      ReconciliationReporter reporter) {
+      ReconciliationReporter reporter,
+      RecentGrants recentGrants) {
     this.scheduler = scheduler;
     this.feed = feed;
     this.guard = guard;
@@ -104,6 +110,9 @@ public final class HaConnector implements AutoCloseable {
     this.gaps = gaps;
     this.unreported = unreported;
     this.reporter = reporter;
+    this.recentGrants = recentGrants;
+    grantSaver = scheduler.newRunner("kea-last-grants");
+    grantSaver.repeat("kea-last-grants", SAVE_INTERVAL, SAVE_INTERVAL, recentGrants::save);
   }
 
   /**
@@ -232,7 +241,8 @@ public final class HaConnector implements AutoCloseable {
         registry,
         gaps,
         engine.unreported(),
-        reporter);
+        reporter,
+        engine.recentGrants());
   }
 
   Scheduler scheduler() {
@@ -330,6 +340,8 @@ public final class HaConnector implements AutoCloseable {
     linkSync.close();
     feed.close(); // before the listener, so that Kea gets its responses
     listener.close();
+    grantSaver.close();
+    recentGrants.onCleanStop();
     if (guard.isWaiting()) {
       gaps.forgetIdleWait();
     }

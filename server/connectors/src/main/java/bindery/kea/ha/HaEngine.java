@@ -14,6 +14,8 @@ import bindery.kea.ha.reconcile.ConflictQueue;
 import bindery.kea.ha.reconcile.HaMaintenanceLoop;
 import bindery.kea.ha.reconcile.KeaReconciler;
 import bindery.kea.ha.reconcile.LeaseCorrector;
+import bindery.kea.ha.reconcile.LostGrantDetector;
+import bindery.kea.ha.reconcile.RecentGrants;
 import bindery.kea.ha.server.KeaServer;
 import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller;
@@ -32,7 +34,10 @@ import java.util.function.ObjLongConsumer;
  * the clocks only through interfaces, so {@link HaConnector} and the simulation run the same code.
  */
 record HaEngine(
-    HaCommandHandler commands, HaMaintenanceLoop loop, UnreportedLeaseDetector unreported) {
+    HaCommandHandler commands,
+    HaMaintenanceLoop loop,
+    UnreportedLeaseDetector unreported,
+    RecentGrants recentGrants) {
 
   /**
    * Creates the parts without starting the loop.
@@ -68,8 +73,9 @@ record HaEngine(
             limits.pollInterval());
     LeaseCorrector corrector =
         new LeaseCorrector(context, conflicts, feed, unsynced, level::level, options);
+    RecentGrants recentGrants = new RecentGrants(options.stateDirectory());
     return new HaEngine(
-        new HaCommandHandler(context, feed, conflicts, unreported, options.feeder()),
+        new HaCommandHandler(context, feed, conflicts, recentGrants, unreported, options.feeder()),
         new HaMaintenanceLoop(
             monitor,
             new HeartbeatSender(feed, gaps, unreported, new HeartbeatInterval(cluster), scheduler),
@@ -86,11 +92,13 @@ record HaEngine(
                 unreported,
                 unsynced,
                 onReconciled),
+            new LostGrantDetector(context, recentGrants, monitor, feed, options.pageLeases()),
             gaps,
             feed,
             options.reconcileEvery(),
             isReady,
             scheduler),
-        unreported);
+        unreported,
+        recentGrants);
   }
 }

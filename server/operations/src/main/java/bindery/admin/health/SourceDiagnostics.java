@@ -106,13 +106,17 @@ public final class SourceDiagnostics {
     for (Job job : view.jobs()) {
       Sweep sweep = job.getSweep();
       if (sweep.getPhase() == Sweep.Phase.HELD) {
-        add(
-            SourceWarning.Kind.SWEEP_HELD,
-            sweep.getSource(),
-            "has not reported %s of its %s since a resync"
-                .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
-            "they are on hold, and relays still get them. The history of each is unknown from its"
-                + " last renewal");
+        SourceWarning warning =
+            SourceWarning.of(
+                SourceWarning.Kind.SWEEP_HELD,
+                List.of(sweep.getSource()),
+                "",
+                "has not reported %s of its %s since a resync"
+                    .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
+                "its DHCP server may have lost them, and the feeder's log names the cause. They are on"
+                    + " hold, and relays still get them. The history of each is unknown from its last"
+                    + " renewal");
+        warnings.add(view.isWithinLimits(sweep) ? warning.withRemedyForSmallHold() : warning);
       }
     }
   }

@@ -152,8 +152,8 @@ public record SourceWarning(
         Missing.NOTHING,
         "Renew the certificate (docs/reference/secure.md#renew-certificates). This warning ends at the"
             + " feeder's next connection, within 90 minutes"),
-    /** A resync omitted leases whose removal needs an operator's approval. */
-    SWEEP_HELD("sweep-held", Missing.NOTHING, HeldSweepAdvice.forSource("{source}"));
+    /** A resync omitted leases, or had older versions. Its remedy depends on their number. */
+    SWEEP_HELD("sweep-held", Missing.NOTHING, HeldSweepAdvice.forSource("{source}", false));
 
     private final String label;
     private final Missing missing;
@@ -205,6 +205,12 @@ public record SourceWarning(
         "%s. After you have stopped the guest, run bindery source remove-feeder %s %s, and reload the owner"
             .formatted(remedy, sources.get(0), guest);
     return new SourceWarning(kind, sources, subject, summary, cause, longer, hidesLeases);
+  }
+
+  /** Returns this warning about a hold with the remedy for a few leases. */
+  SourceWarning withRemedyForSmallHold() {
+    String milder = HeldSweepAdvice.forSource(sources.get(0), true);
+    return new SourceWarning(kind, sources, subject, summary, cause, milder, hidesLeases);
   }
 
   static SourceWarning ofFinding(String source, String feeder, FeederFinding finding) {

@@ -60,7 +60,7 @@ final class CsvFeeder implements Feeder {
             file,
             /* isAuthoritative= */ true,
             POLL_INTERVAL,
-            Optional.of(host.stateDirectory().resolve("position")),
+            Optional.of(host.positionFile()),
             CALL_TIMEOUT);
     try (KeaCsvFeeder feeder = new KeaCsvFeeder(options, monitor, Set.of(), servers, environment)) {
       tailer =

@@ -105,6 +105,10 @@ final class Host {
     return disk.directory("feeder");
   }
 
+  Path positionFile() {
+    return stateDirectory().resolve("position");
+  }
+
   /** Returns the feeder's environment variables. */
   Map<String, String> variables() {
     Map<String, String> variables = new HashMap<>(kea.variables());
@@ -225,6 +229,7 @@ final class Host {
   }
 
   void afterTick() {
+    disk.dateIfNew(positionFile());
     unread.update(feeder.isConnected());
   }
 }

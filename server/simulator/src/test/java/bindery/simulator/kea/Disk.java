@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,6 +73,15 @@ public final class Disk {
   void remove(Path file) {
     if (Files.exists(file)) {
       unchecked(() -> Files.move(file, newTrashPath()));
+    }
+  }
+
+  /** Dates a file that the product has written by the host's clock, unless it has such a date. */
+  public void dateIfNew(Path file) {
+    long modified = file.toFile().lastModified();
+    // The real time lies decades before every simulated day.
+    if (modified != 0 && modified < clock.instant().minus(Duration.ofDays(365)).toEpochMilli()) {
+      unchecked(() -> Files.setLastModifiedTime(file, FileTime.from(clock.instant())));
     }
   }
 

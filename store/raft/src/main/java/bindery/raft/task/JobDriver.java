@@ -201,18 +201,21 @@ public final class JobDriver {
 
   // A step's result is the same for a finished job and a held sweep, but only the latter is stored.
   private void logLastStep(long jobId) {
-    Optional<Job> hold;
+    String text;
     try (StoreView view = store.view()) {
-      hold = view.jobs().stream().filter(job -> job.getId() == jobId && isHold(job)).findFirst();
+      text =
+          view.jobs().stream()
+              .filter(job -> job.getId() == jobId && isHold(job))
+              .findFirst()
+              .map(job -> describeHold(job.getSweep(), view))
+              .orElseGet(() -> describe(jobId) + " has finished");
     }
-    LOG.info(
-        "event=job-step-last job={}: {}",
-        jobId,
-        hold.map(job -> job.getSweep().getSource())
-            .map(
-                source ->
-                    "the sweep of source %s is on hold, because it would remove leases that clients may still use. %s"
-                        .formatted(source, HeldSweepAdvice.forSource(source)))
-            .orElseGet(() -> describe(jobId) + " has finished"));
+    LOG.info("event=job-step-last job={}: {}", jobId, text);
+  }
+
+  private static String describeHold(Sweep sweep, StoreView view) {
+    String source = sweep.getSource();
+    return "the sweep of source %s is on hold, because it would remove leases that clients may still use. %s"
+        .formatted(source, HeldSweepAdvice.forSource(source, view.isWithinLimits(sweep)));
   }
 }

@@ -30,6 +30,12 @@ public interface ClusterFeed {
   /** Returns whether callers currently get their result before the commit. */
   boolean isLagging();
 
+  /** Makes the next reconciliation put on hold what Kea has lost. The evidence is for the log. */
+  void holdLostLeases(String evidence);
+
+  /** Returns true while that reconciliation must wait for its new stream. */
+  boolean awaitsHold();
+
   /** Waits for an open stream without a backlog and returns its generation, for use in a resync. */
   long awaitStream() throws InterruptedException;
 

@@ -10,6 +10,7 @@ import bindery.feeder.ArrivalDelay;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.SessionErrors;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
@@ -73,6 +74,9 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
 
   // Numbers the streams: a resync is aborted when its stream ends.
   @GuardedBy("this") private long generation;
+
+  // The last stream that has ended because Kea has gone back; 0 if none.
+  @GuardedBy("this") private long generationBeforeHold;
 
   @GuardedBy("this") private int syncItemsInFlight;
 
@@ -233,6 +237,16 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     return isLagging || stream == null;
   }
 
+  @Override
+  public void holdLostLeases(String evidence) {
+    lifecycle.holdLostLeases(evidence);
+  }
+
+  @Override
+  public boolean awaitsHold() {
+    return lifecycle.awaitsHold();
+  }
+
   /** Returns the revision of the last acknowledgement. */
   public synchronized long revision() {
     return revision;
@@ -291,7 +305,8 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
-          "the feed stream to the cluster was closed during the reconciliation");
+          "the feed stream to the cluster was closed during the reconciliation",
+          !closed && syncGeneration == generationBeforeHold);
     }
   }
 
@@ -375,7 +390,17 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     @Override
     public AckListener beforeSession(boolean isResuming) {
       long streamGeneration = nextGeneration();
-      return items -> onCommitted(streamGeneration, items);
+      return new AckListener() {
+        @Override
+        public void committed(Committed items) {
+          onCommitted(streamGeneration, items);
+        }
+
+        @Override
+        public void failed() {
+          wakeStreamThread();
+        }
+      };
     }
 
     @Override
@@ -383,6 +408,11 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
         throws ApiException, InterruptedException {
       try {
         runStream(opened);
+      } catch (ApiException e) {
+        if (SessionErrors.hasServerGoneBack(e)) {
+          onEndedForHold();
+        }
+        throw e;
       } finally {
         abandon();
       }
@@ -442,6 +472,14 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
         scheduler.await(this, POLL_MILLIS);
       }
     }
+  }
+
+  private synchronized void wakeStreamThread() {
+    scheduler.signalAll(this);
+  }
+
+  private synchronized void onEndedForHold() {
+    generationBeforeHold = generation;
   }
 
   private synchronized long nextGeneration() {

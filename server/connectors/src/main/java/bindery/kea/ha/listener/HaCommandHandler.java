@@ -6,6 +6,7 @@ import bindery.feeder.FeedStream;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.DeliveryResult;
 import bindery.kea.ha.reconcile.ConflictQueue;
+import bindery.kea.ha.reconcile.RecentGrants;
 import bindery.kea.ha.state.CommitWaitPolicy;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaContext;
@@ -67,6 +68,7 @@ public final class HaCommandHandler {
   private final CommitWaitPolicy commitWait;
   private final ArrivalDelay arrivalDelay;
   private final ConflictQueue conflicts;
+  private final RecentGrants recentGrants;
   private final UnreportedLeaseDetector unreported;
   private final GapTracker gaps;
   private final HaMetrics metrics;
@@ -80,10 +82,12 @@ public final class HaCommandHandler {
       HaContext context,
       ClusterFeed feed,
       ConflictQueue conflicts,
+      RecentGrants recentGrants,
       UnreportedLeaseDetector unreported,
       String peerName) {
     this.feed = feed;
     this.conflicts = conflicts;
+    this.recentGrants = recentGrants;
     this.unreported = unreported;
     this.peerName = peerName;
     commitWait = context.commitWait();
@@ -132,6 +136,7 @@ public final class HaCommandHandler {
     unreported.recordReport();
     update.invalidLeases().forEach(problem -> logRefusedLease(problem.address(), problem.reason()));
     update.exchanges().forEach(exchange -> arrivalDelay.record(exchange).ifPresent(gaps::onGrant));
+    update.exchanges().forEach(recentGrants::record);
     List<Item> items =
         update.exchanges().stream()
             .map(arrivalDelay::withEndTimes)

@@ -11,6 +11,7 @@ import bindery.kea.ha.state.GapTracker;
 import bindery.model.Backoff;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +39,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private final CoverageSender coverage;
   private final LeaseCorrector corrector;
   private final KeaReconciler reconciler;
+  private final LostGrantDetector lostGrants;
   private final GapTracker gaps;
   private final ClusterFeed feed;
   private final Duration reconcileEvery;
@@ -68,6 +70,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       CoverageSender coverage,
       LeaseCorrector corrector,
       KeaReconciler reconciler,
+      LostGrantDetector lostGrants,
       GapTracker gaps,
       ClusterFeed feed,
       Duration reconcileEvery,
@@ -80,6 +83,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     this.coverage = coverage;
     this.corrector = corrector;
     this.reconciler = reconciler;
+    this.lostGrants = lostGrants;
     this.gaps = gaps;
     this.feed = feed;
     this.reconcileEvery = reconcileEvery;
@@ -142,9 +146,10 @@ public final class HaMaintenanceLoop implements AutoCloseable {
         retryDelay = RETRY_DELAY_MIN;
         stalledCauseCount = NONE;
       }
+      lostGrants.check(monitor.lastResult());
     }
     PollResult pollResult = monitor.lastResult();
-    if (pollResult.toRead().isEmpty() || feed.isLagging()) {
+    if (pollResult.toRead().isEmpty() || feed.awaitsHold() || feed.isLagging()) {
       return;
     }
     if (pollResult.active() != null) {
@@ -170,7 +175,11 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       if (followsBacklog) {
         followUp.onStarted();
       }
-      reconcile(pollResult);
+      if (!reconcile(pollResult)) {
+        // Nothing has failed, so the pause before a retry would only delay the hold.
+        var unusedGeneration = feed.awaitStream();
+        var unused = reconcile(pollResult);
+      }
     }
   }
 
@@ -178,11 +187,12 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     return lastNanos == null || scheduler.nanoTime() - lastNanos >= interval.toNanos();
   }
 
-  private void reconcile(PollResult pollResult) throws InterruptedException {
+  /** Returns false if the reconciliation was ended so that the next one can start a hold. */
+  private boolean reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = scheduler.nanoTime();
     long causeCount = gaps.causeCount();
     Instant startTime = coverage.now();
-    KeaReconciler.Outcome outcome;
+    Optional<KeaReconciler.Outcome> outcome;
     long now;
     isRunning = true;
     try {
@@ -200,7 +210,10 @@ public final class HaMaintenanceLoop implements AutoCloseable {
           Duration.ofNanos(Math.min(now - startNanos, withoutOutage.toNanos()))
               .multipliedBy(PAUSE_FACTOR);
     }
-    switch (outcome) {
+    if (outcome.isEmpty()) {
+      return false;
+    }
+    switch (outcome.get()) {
       case WHOLE -> {
         gaps.closeIfReconciled(causeCount);
         coverage.onReconciled(startTime, causeCount);
@@ -222,6 +235,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
         retryDelay = Backoff.longer(retryDelay, RETRY_DELAY_MAX);
       }
     }
+    return true;
   }
 
   @Override

@@ -178,8 +178,10 @@ public final class KeaReconciler {
    *
    * @param isAfterGap whether updates may have been missed, which explains leases that are new to
    *     the cluster
+   * @return empty if the cluster has found that Kea has gone back, so that the caller must repeat
+   *     the reconciliation on the next stream
    */
-  Outcome run(PollResult pollResult, boolean isAfterGap) throws InterruptedException {
+  Optional<Outcome> run(PollResult pollResult, boolean isAfterGap) throws InterruptedException {
     long startNanos = context.scheduler().nanoTime();
     Failures failures = new Failures();
     List<String> serverSummaries = new ArrayList<>();
@@ -228,6 +230,9 @@ public final class KeaReconciler {
       feed.awaitSyncItems(generation);
       isFinished = !serverSummaries.isEmpty();
     } catch (SyncAbortedException e) {
+      if (e.isForHold()) {
+        return Optional.empty();
+      }
       LOG.warn(
           "event=kea_reconcile_broken {}; aborting this reconciliation with Kea; it"
               + " will be retried",
@@ -251,7 +256,7 @@ public final class KeaReconciler {
         failures.count(),
         millis);
     reporter.accept(outcome, updatedLeases.get());
-    return outcome;
+    return Optional.of(outcome);
   }
 
   private static void log(

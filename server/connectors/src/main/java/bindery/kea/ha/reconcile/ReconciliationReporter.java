@@ -101,7 +101,7 @@ public final class ReconciliationReporter implements AutoCloseable {
           " ("
               + sweep.get().getGoing()
               + " on hold. "
-              + HeldSweepAdvice.forSource(sweep.get().getSource())
+              + HeldSweepAdvice.forSource(sweep.get().getSource(), sweep.get().getWithinLimits())
               + ")");
     } else {
       metrics.recordRemoved(sweep.get().getGoing());

@@ -64,6 +64,14 @@ public final class KeaServerMonitor {
   }
 
   /**
+   * Returns the earliest start of the servers that the last poll would read, in seconds since 1970;
+   * 0 if there is none.
+   */
+  public long earliestStart() {
+    return poller.earliestStart(lastResult.toRead());
+  }
+
+  /**
    * Polls every server, blocking until all have responded or failed.
    *
    * @return whether something changed, so that a failed reconciliation may now succeed

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -47,7 +48,7 @@ public final class KeaServerPoller {
       Set.of("partner-down", "communication-recovery", "terminated");
   private static final String BACKUP = "backup";
   // Kea reports both its clock and its uptime in whole seconds.
-  static final long ROUNDING_SECONDS = 2;
+  public static final long ROUNDING_SECONDS = 2;
 
   private final Scheduler scheduler;
   private final List<KeaServer> servers;
@@ -242,6 +243,14 @@ public final class KeaServerPoller {
         results.stream().filter(ProbeResult::refusesConnections).map(ProbeResult::server).toList();
     return new PollResult(
         first, toRead, unreachable, inactiveReasons, changes, clocksOf(results), stopped);
+  }
+
+  /** Returns when the first of these servers started, in seconds since 1970 by its own clock. */
+  long earliestStart(List<KeaServer> polled) {
+    return polled.stream()
+        .mapToLong(server -> Objects.requireNonNull(lastStates.get(server)).started())
+        .min()
+        .orElse(0);
   }
 
   /** Reads only the clocks of these servers, and leaves other changes to the next poll. Blocks. */

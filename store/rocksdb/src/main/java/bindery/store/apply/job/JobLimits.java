@@ -1,5 +1,9 @@
 package bindery.store.apply.job;
 
+import bindery.log.v1.Settings;
+import bindery.store.model.LevelRules;
+import bindery.store.rocks.StoreSettings;
+
 /**
  * Limits the work of one background job step, so that it never blocks the log for long, and sets
  * how many leases a sweep may end without confirmation. All replicas use the same values.
@@ -15,4 +19,11 @@ package bindery.store.apply.job;
 public record JobLimits(int reads, int writes, int sweepAllowance, int fullSweepAllowance) {
   /** The limits that are part of the replicated rules. */
   public static final JobLimits STANDARD = new JobLimits(5_000, 2_000, 1_000, 20);
+
+  /** Returns true if a sweep needs approval to end this many of a source's live leases. */
+  public boolean isExceededBy(long missing, long live, Settings settings, LevelRules rules) {
+    boolean isMost = rules.holdsSweepOfMajority() ? 2 * missing > live : missing == live;
+    long share = live * StoreSettings.sweepLimitPermille(settings) / 1_000;
+    return (isMost && missing > fullSweepAllowance) || missing > Math.max(sweepAllowance, share);
+  }
 }

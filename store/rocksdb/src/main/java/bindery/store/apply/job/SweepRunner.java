@@ -12,7 +12,6 @@ import bindery.store.model.ClusterTime;
 import bindery.store.model.Guests;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
-import bindery.store.rocks.StoreSettings;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
@@ -114,7 +113,9 @@ final class SweepRunner {
       return scan.saveProgress(jobs, job.toBuilder().setSweep(sweep));
     }
     long missing = sweep.getGoing() + sweep.getSpared();
-    boolean needsApproval = sweep.getFollowsTakeover() || exceedsLimit(missing, sweep.getLive());
+    boolean needsApproval =
+        sweep.getFollowsTakeover()
+            || limits.isExceededBy(missing, sweep.getLive(), settings, overlay.rules());
     boolean isHeld = sweep.getGoing() > 0 && (needsApproval || sweep.getAwaitsRepair());
     if (isHeld) {
       if (needsApproval || absorbsHoldThatNeedsApproval(sweep)) {
@@ -144,13 +145,6 @@ final class SweepRunner {
             .find(sweep.getSourceId())
             .filter(hold -> !hold.getSweep().getAwaitsRepair())
             .isPresent();
-  }
-
-  private boolean exceedsLimit(long missing, long live) {
-    boolean isMost = overlay.rules().holdsSweepOfMajority() ? 2 * missing > live : missing == live;
-    long share = live * StoreSettings.sweepLimitPermille(settings) / 1_000;
-    return (isMost && missing > limits.fullSweepAllowance())
-        || missing > Math.max(limits.sweepAllowance(), share);
   }
 
   /** Passes a new count to the source's hold, so that the feeder reports the current one. */

@@ -1,0 +1,113 @@
+package bindery.kea.ha.reconcile;
+
+import bindery.base.Plural;
+import bindery.kea.ha.feed.ClusterFeed;
+import bindery.kea.ha.reconcile.RecentGrants.Grant;
+import bindery.kea.ha.server.KeaServerMonitor;
+import bindery.kea.ha.server.KeaServerPoller;
+import bindery.kea.ha.server.KeaServerPoller.PollResult;
+import bindery.kea.ha.server.LeaseLookup;
+import bindery.kea.ha.state.HaContext;
+import bindery.kea.lease.KeaLease;
+import bindery.kea.lease.MalformedLeaseException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects that Kea has restarted without the last grants that it had reported, as after a power
+ * cut, and then has the lost leases put on hold. After all servers have restarted, it asks them for
+ * the {@link RecentGrants}.
+ *
+ * <p>A power cut loses the end of the lease file, so only the missing grants after the last one
+ * that Kea still has are evidence. An administrator may have deleted or backdated a single lease.
+ * So it takes two, unless the feeder has crashed too. Times are seconds since 1970 by Kea's clock.
+ * Not thread-safe.
+ */
+public final class LostGrantDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(LostGrantDetector.class);
+
+  // Linux writes a changed file to the disk within about 30 s. Virtual disks can take longer.
+  private static final long UNSYNCED_SECONDS_MAX = 300;
+
+  private final HaContext context;
+  private final RecentGrants grants;
+  private final KeaServerMonitor monitor;
+  private final ClusterFeed feed;
+  private final int pageLeases;
+  // The grants up to this time are evidence. They stay in the file until the cluster has the hold.
+  private long reportedUntil;
+
+  public LostGrantDetector(
+      HaContext context,
+      RecentGrants grants,
+      KeaServerMonitor monitor,
+      ClusterFeed feed,
+      int pageLeases) {
+    this.context = context;
+    this.grants = grants;
+    this.monitor = monitor;
+    this.feed = feed;
+    this.pageLeases = pageLeases;
+  }
+
+  /** Checks Kea after a poll, before anything else acts on its state. May block. */
+  void check(PollResult poll) throws InterruptedException {
+    if (!poll.incompleteReasons().isEmpty() || poll.toRead().isEmpty() || feed.awaitsHold()) {
+      return;
+    }
+    if (reportedUntil != 0) {
+      grants.forgetUntil(reportedUntil);
+      reportedUntil = 0;
+    }
+    long started = monitor.earliestStart();
+    long latest = started + KeaServerPoller.ROUNDING_SECONDS;
+    long now = context.keaClock().instant().getEpochSecond();
+    try {
+      List<Grant> lost = findLost(poll, grants.newestUntil(latest), started, now);
+      if (lost.size() > 1 || lost.stream().anyMatch(Grant::isInherited)) {
+        feed.holdLostLeases(
+            "Kea has restarted without at least %s that it had just reported, such as that of %s, as after a power cut"
+                .formatted(Plural.of(lost.size(), "grant"), lost.get(0).lease()));
+        reportedUntil = latest;
+      } else {
+        grants.forgetUntil(Math.max(latest, now - UNSYNCED_SECONDS_MAX));
+      }
+    } catch (IOException | MalformedLeaseException e) {
+      LOG.debug("cannot look up Kea's last grants; the next poll tries again", e);
+    }
+  }
+
+  private List<Grant> findLost(PollResult poll, List<Grant> newestFirst, long started, long now)
+      throws IOException, MalformedLeaseException, InterruptedException {
+    List<Grant> lost = new ArrayList<>();
+    if (newestFirst.isEmpty()) {
+      return lost;
+    }
+    LeaseLookup found =
+        new LeaseLookup(
+            poll.toRead(),
+            newestFirst.stream().map(Grant::lease).collect(Collectors.toSet()),
+            pageLeases,
+            context.relayVariables().get());
+    for (Grant grant : newestFirst) {
+      long cltt =
+          found.get(grant.lease()).byServer().values().stream()
+              .mapToLong(KeaLease::cltt)
+              .max()
+              .orElse(0);
+      if (cltt < grant.cltt()) {
+        // Its end may have arrived during the lookup, and Kea deletes expired leases.
+        if (grants.contains(grant) && grant.expiry() > now) {
+          lost.add(grant);
+        }
+      } else if (cltt < started - KeaServerPoller.ROUNDING_SECONDS) {
+        break; // Kea has loaded this row, and so all earlier ones
+      }
+    }
+    return lost;
+  }
+}
