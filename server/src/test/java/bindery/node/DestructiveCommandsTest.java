@@ -115,7 +115,9 @@ final class DestructiveCommandsTest {
     await().atMost(TIMEOUT).until(() -> runUnasked("source list").contains("sweep held back"));
 
     assertThat(decline("source accept-sweep s3"))
-        .contains("by feeder old-file omitted 28 of the 30 valid leases");
+        .contains("by feeder old-file omitted 28 of the 30 valid leases")
+        .containsIgnoringWhitespaces("stop Kea now");
+    assertThat(runUnasked("status")).doesNotContain("Leave the DHCP server running");
     assertThat(decline("source remove s3")).contains("deletes 30 valid leases");
     succeed("y\n", "source accept-sweep s3");
 

@@ -154,7 +154,7 @@ final class RunningFeederTest {
 
   private Path leaseFile(String name, int leases) {
     String row =
-        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:0%1$d:0%2$d,2000000000,3764000000,1,1,0,1,128,0,0,,,0,,1,0,0";
+        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:%1$02d:0%2$d,2000000000,3764000000,1,1,0,1,128,0,0,,,0,,1,0,0";
     return KeaCsvRows.write(
         directory.resolve(name),
         IntStream.rangeClosed(1, leases)
@@ -165,7 +165,7 @@ final class RunningFeederTest {
   /** Appends a grant that the server has made at that time. */
   private void grant(Path leases, int client, Instant time) throws IOException {
     String row =
-        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:0%1$d:0%2$d,3600,%3$d,1,1,0,1,128,0,0,,,0,,1,0,0\n";
+        "2001:db8:%1$d:1::%2$d,00:03:00:01:02:00:00:00:%1$02d:0%2$d,3600,%3$d,1,1,0,1,128,0,0,,,0,,1,0,0\n";
     Files.writeString(
         leases,
         row.formatted(network, client, time.getEpochSecond() + 3_600),
@@ -244,6 +244,47 @@ final class RunningFeederTest {
     awaitLeasesOnLink(4);
     succeed("source accept-sweep --yes " + source);
     awaitLeasesOnLink(3);
+  }
+
+  /** Cuts the last rows off a lease file, which keeps its inode. */
+  private static void loseLastRows(Path leases, int rows) throws IOException {
+    List<String> lines = Files.readAllLines(leases);
+    Files.write(leases, lines.subList(0, lines.size() - rows));
+  }
+
+  @Test
+  void lostLastRow_goesOnHold_withTheAdviceToLeaveTheServerRunning() throws Exception {
+    Path leases = leaseFile("leases", 3);
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
+    loseLastRows(leases, 1);
+
+    new Feeder("live", leases, 1).awaitOutput("resynced", 1);
+
+    eventually(() -> assertThat(status().getWarningsList()).containsExactly("sweep-held"));
+    awaitLeasesOnLink(3);
+    assertThat(guests()).isEmpty();
+    assertThat(answer("n\n", "source accept-sweep " + source).err())
+        .containsIgnoringWhitespaces("Leave the DHCP server running")
+        .doesNotContain("stop Kea");
+    eventually(
+        () ->
+            assertThat(succeed("health"))
+                .containsIgnoringWhitespaces("its DHCP server may have lost them")
+                .containsIgnoringWhitespaces("Leave the DHCP server running"));
+  }
+
+  @Test
+  @Tag("slow")
+  void feederWhoseGrantsAnotherHasReportedSince_cannotStartAHold() throws Exception {
+    new Feeder("live", leaseFile("standby", 3), 1).awaitOutput("resynced", 1);
+    assertThat(check().getCanHold()).isTrue();
+    Path primary = leaseFile("primary", 3);
+    new Feeder("primary", primary, 1).awaitOutput("resynced", 1);
+
+    grant(primary, 4, Instant.now());
+    awaitLeasesOnLink(4);
+
+    assertThat(check().getCanHold()).isFalse();
   }
 
   @Test

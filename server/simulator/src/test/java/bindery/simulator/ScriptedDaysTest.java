@@ -83,6 +83,60 @@ final class ScriptedDaysTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "kea-csv, 120 power-cut newcomers A 30 10, has lost its last rows",
+    "kea-ha, 120 power-cut newcomers A 30 10, Kea has restarted without",
+    "kea-ha, 120 snapshot A 120; 150 arrive 30, it has older versions",
+    "kea-csv, 120 snapshot A 120; 150 arrive 30; 300 reload A, it has older versions"
+  })
+  void leasesThatKeaHasLost_stayOnHold_untilTheyAreRenewed(
+      String setup, String events, String evidence) {
+    Scores scores = play(setup, events);
+
+    assertThat(text())
+        .containsSubsequence(
+            "event=server_went_back", evidence, "(sweep-held)", "The warning sweep-held ends")
+        .doesNotContain("stopped-guest", "kea_reconcile_broken");
+    assertThat(scores.minutes().keySet())
+        .as(text())
+        .isSubsetOf(Score.UNKNOWN, Score.FORGOTTEN, Score.NEEDLESS_WARNING);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"kea-csv", "kea-ha"})
+  @Tag("slow")
+  void crashesThatLoseNoRow_causeNoHold(String setup) {
+    var unused =
+        play(
+            setup,
+            "120 power-off A 120; 360 kill-feeder A 120; 390 release 3; 420 restart-kea A; 600 reload A");
+
+    assertThat(text()).doesNotContain("server_went_back", "sweep-held");
+  }
+
+  // The loss is known before the cluster can store it, and the feeder restarts meanwhile.
+  @ParameterizedTest
+  @ValueSource(strings = {"kea-csv", "kea-ha"})
+  @Tag("slow")
+  void powerCutThatAlsoStopsTheCluster_stillHoldsTheLeases(String setup) {
+    var unused =
+        play(setup, "120 power-cut newcomers A 30 30; 150 node-down 180; 270 stop-feeder A 30");
+
+    assertThat(text()).containsSubsequence("The cluster is up again", "(sweep-held)");
+  }
+
+  @Test
+  @Tag("slow")
+  void guestThatHasLostRows_takesOverAtTheFirstAttempt() {
+    var unused =
+        play(
+            "kea-ha",
+            "60 spare copy warm; 120 move 1 rebind; 210 power-cut storm B 30 30; 390 move 2 rebind");
+
+    assertThat(text()).contains("event=server_went_back").containsOnlyOnce("feeder_takes_over");
+  }
+
+  @ParameterizedTest
   @CsvSource({"10, 2", "30, 6"})
   void powerCut_losesItsShareOfTheLastRows(int seconds, int rows) {
     var unused = play("kea-csv", "120 power-cut newcomers A 30 " + seconds);

@@ -10,7 +10,9 @@ import bindery.kea.ha.server.LeaseLookup;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.model.LineLimit;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -38,6 +40,7 @@ public final class LostGrantDetector {
   private final KeaServerMonitor monitor;
   private final ClusterFeed feed;
   private final int pageLeases;
+  private final LineLimit logLimit;
   // The grants up to this time are evidence. They stay in the file until the cluster has the hold.
   private long reportedUntil;
 
@@ -52,6 +55,7 @@ public final class LostGrantDetector {
     this.monitor = monitor;
     this.feed = feed;
     this.pageLeases = pageLeases;
+    logLimit = new LineLimit(1, Duration.ofHours(1), context.scheduler()::nanoTime);
   }
 
   /** Checks Kea after a poll, before anything else acts on its state. May block. */
@@ -76,13 +80,18 @@ public final class LostGrantDetector {
       } else {
         grants.forgetUntil(Math.max(latest, now - UNSYNCED_SECONDS_MAX));
       }
-    } catch (IOException | MalformedLeaseException e) {
-      LOG.debug("cannot look up Kea's last grants; the next poll tries again", e);
+    } catch (IOException e) {
+      if (logLimit.admits()) {
+        LOG.warn(
+            "event=kea_grants_unreadable cannot ask Kea for its last grants before its restart: {};"
+                + " until a retry succeeds, the feeder does not notice if Kea has lost them",
+            e.getMessage());
+      }
     }
   }
 
   private List<Grant> findLost(PollResult poll, List<Grant> newestFirst, long started, long now)
-      throws IOException, MalformedLeaseException, InterruptedException {
+      throws IOException, InterruptedException {
     List<Grant> lost = new ArrayList<>();
     if (newestFirst.isEmpty()) {
       return lost;
@@ -94,11 +103,7 @@ public final class LostGrantDetector {
             pageLeases,
             context.relayVariables().get());
     for (Grant grant : newestFirst) {
-      long cltt =
-          found.get(grant.lease()).byServer().values().stream()
-              .mapToLong(KeaLease::cltt)
-              .max()
-              .orElse(0);
+      long cltt = newestCltt(found, grant);
       if (cltt < grant.cltt()) {
         // Its end may have arrived during the lookup, and Kea deletes expired leases.
         if (grants.contains(grant) && grant.expiry() > now) {
@@ -109,5 +114,17 @@ public final class LostGrantDetector {
       }
     }
     return lost;
+  }
+
+  /** Returns 0 if no server has the lease. */
+  private static long newestCltt(LeaseLookup found, Grant grant) {
+    try {
+      return found.get(grant.lease()).byServer().values().stream()
+          .mapToLong(KeaLease::cltt)
+          .max()
+          .orElse(0);
+    } catch (MalformedLeaseException e) {
+      return Long.MAX_VALUE; // no evidence either way; the reconciliation reports the lease
+    }
   }
 }

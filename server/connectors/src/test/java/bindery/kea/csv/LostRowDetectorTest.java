@@ -1,0 +1,100 @@
+package bindery.kea.csv;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import bindery.feeder.FileIdentity;
+import bindery.feeder.FilePosition;
+import bindery.feeder.LineReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+final class LostRowDetectorTest {
+  private static final Instant READ_AT = Instant.ofEpochSecond(1_800_000_000);
+
+  private final Path file;
+  private final FilePosition lastRow;
+
+  LostRowDetectorTest(@TempDir Path directory) throws IOException {
+    file = Files.writeString(directory.resolve("leases.csv"), "header\none\ntwo\nthree\n");
+    try (LineReader lines = new LineReader(Files.newInputStream(file))) {
+      for (int line = 1; line <= 4; line++) {
+        assertThat(lines.nextComplete()).isTrue();
+      }
+      lastRow = lines.position(FileIdentity.find(file).orElseThrow());
+    }
+  }
+
+  private boolean hasLost() throws IOException {
+    return LostRowDetector.hasLost(file, lastRow, READ_AT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "header\n",
+        "header\none\n",
+        "header\none\ntwo\nthr",
+        "header\none\n\0\0\0\0\0\0\0\0\0\0",
+        "header\none\nrows\nafter\nthe\nreboot\n"
+      })
+  void fileAfterAPowerCut_hasLostTheRow(String text) throws IOException {
+    Files.writeString(file, text);
+
+    assertThat(hasLost()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "header\none\ntwo\nthree\n",
+        "header\none\ntwo\nthree\nfour\n",
+        "header\ntwo\nthree\n"
+      })
+  void fileThatHasGrownOrWasEdited_stillHasTheRow(String text) throws IOException {
+    Files.writeString(file, text);
+
+    assertThat(hasLost()).isFalse();
+  }
+
+  @Test
+  void replacedOrMissingFile_isNoEvidence() throws IOException {
+    Path rewritten = Files.writeString(file.resolveSibling("new"), "header\none\n");
+    Files.move(rewritten, file, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(hasLost()).isFalse();
+
+    Files.delete(file);
+    assertThat(hasLost()).isFalse();
+  }
+
+  @Test
+  void laterCleanup_isNoEvidence_becauseItsFileCanReuseTheInode() throws IOException {
+    Files.writeString(file, "header\n");
+    Path cleaned = Files.writeString(LeaseFileSet.withSuffix(file, ".2"), "header\none\n");
+
+    Files.setLastModifiedTime(cleaned, FileTime.from(READ_AT.minusSeconds(1)));
+    assertThat(hasLost()).isTrue();
+
+    Files.setLastModifiedTime(cleaned, FileTime.from(READ_AT.plusSeconds(1)));
+    assertThat(hasLost()).isFalse();
+  }
+
+  @Test
+  void otherDeviceNumberAfterTheReboot_isStillEvidence() throws IOException {
+    Files.writeString(file, "header\n");
+    FileIdentity before = new FileIdentity(lastRow.file().device() + 1, lastRow.file().inode());
+    FilePosition saved =
+        new FilePosition(
+            before, lastRow.offset(), lastRow.line(), lastRow.rowBytes(), lastRow.rowCrc());
+
+    assertThat(LostRowDetector.hasLost(file, saved, READ_AT)).isTrue();
+  }
+}
