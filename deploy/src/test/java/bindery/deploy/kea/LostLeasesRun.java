@@ -56,7 +56,7 @@ final class LostLeasesRun {
   private static final String NEW_ID_PREFIX = "7";
 
   private final Path directory;
-  private final List<DocCommands.Step> runbook;
+  private final RecoverPage page;
   private final PackagedProgram program;
   private final KeaServer kea;
   private final DhcpTransport relay;
@@ -73,7 +73,7 @@ final class LostLeasesRun {
     program = testbed.program();
     kea = testbed.kea();
     storage = new LeaseStorage(testbed, backend);
-    runbook = DocCommands.read(Path.of("..", "docs", "recover.md"));
+    page = RecoverPage.read(testbed);
   }
 
   static void run(
@@ -146,7 +146,7 @@ final class LostLeasesRun {
             lease ->
                 lease.put("subnet-id", Integer.parseInt(NEW_ID_PREFIX + lease.get("subnet-id"))));
     kea.process().stop();
-    SystemCommands.run(shell(storage.deleteCommand()));
+    SystemCommands.run(page.shell(storage.deleteCommand()));
     kea.saveConfig(
         kea.config()
             .editSubnets(
@@ -155,7 +155,7 @@ final class LostLeasesRun {
     kea.start();
     await("the hold").atMost(TIMEOUT).until(() -> isHeld(node));
 
-    exportAndLoad(exportCommand("export").replace("--server n1", "--server " + node.apiAddress()));
+    exportAndLoad(page.exportFrom(node.apiAddress()));
 
     assertSame(keaLeases(lease -> {}), expected);
     checkClients();
@@ -168,28 +168,25 @@ final class LostLeasesRun {
     Consumer<ObjectNode> withoutTime = lease -> lease.remove("cltt");
     Map<String, String> expected = keaLeases(withoutTime);
     SystemCommands.run(
-        shell("bindery snapshot save bindery.snapshot --server " + node.apiAddress()));
+        page.shell("bindery snapshot save bindery.snapshot --server " + node.apiAddress()));
     exportAndLoad(
-        step("rehearsal").commands().replace("bindery status", exportCommand("temporary")));
+        page.step("rehearsal")
+            .commands()
+            .replace("bindery status", page.exportCommand("temporary")));
     assertSame(keaLeases(withoutTime), expected);
     checkClients();
     awaitAllLeases(node);
   }
 
-  // Exit code 6 means that the file was written with warnings, which the page expects.
-  private String exportCommand(String target) {
-    return step(target).commands().strip() + " || [ $? = 6 ]";
-  }
-
   private void exportAndLoad(String commands) throws IOException {
     kea.process().stop();
-    String output = SystemCommands.output(shell(commands));
+    String output = SystemCommands.output(page.shell(commands));
     System.out.println(output);
-    step("export").assertOutput(output);
-    DocCommands.Step load = storage.loadStep(runbook);
-    load.assertOutput(SystemCommands.output(shell(load.commands())));
+    page.step("export").assertOutput(output);
+    DocCommands.Step load = storage.loadStep(page.steps());
+    load.assertOutput(SystemCommands.output(page.shell(load.commands())));
     if (storage.isDatabase()) {
-      SystemCommands.run(shell(load.commands())); // now it replaces existing rows
+      SystemCommands.run(page.shell(load.commands())); // now it replaces existing rows
       checkDamagedExports(load);
     }
     kea.start();
@@ -201,7 +198,7 @@ final class LostLeasesRun {
   // The later comparison of Kea's leases shows that these files have changed nothing.
   private void checkDamagedExports(DocCommands.Step load) {
     for (String damage : List.of("truncate -s -10", "sed -i 1q", "rm")) {
-      SystemCommands.run(shell(damage + " leases6.csv; ! " + load.commands()));
+      SystemCommands.run(page.shell(damage + " leases6.csv; ! " + load.commands()));
     }
   }
 
@@ -219,25 +216,13 @@ final class LostLeasesRun {
         .isEqualTo(clients.size() / 2);
   }
 
-  private DocCommands.Step step(String target) {
-    return runbook.stream().filter(step -> step.target().equals(target)).findFirst().orElseThrow();
-  }
-
-  private List<String> shell(String commands) {
-    return List.of(
-        "sh",
-        "-ec",
-        "exec 2>&1; cd %s; PATH=%s:$PATH; %s"
-            .formatted(directory, program.binDirectory(), commands));
-  }
-
   private static boolean isHeld(FedNode node) {
     return node.sourceWarnings().stream().anyMatch(warning -> warning.contains("accept-sweep"));
   }
 
   private void awaitAllLeases(FedNode node) {
     List<String> export =
-        shell("bindery lease export --server " + node.apiAddress() + " >/dev/null || :");
+        page.shell("bindery lease export --server " + node.apiAddress() + " >/dev/null || :");
     await()
         .atMost(TIMEOUT)
         .untilAsserted(
@@ -311,8 +296,8 @@ final class LostLeasesRun {
     int count;
     do {
       count = leases.size();
-      String page = "{ \"from\": \"%s\", \"limit\": 2000 }".formatted(last);
-      for (JsonNode lease : kea.command("lease6-get-page", page).at("/arguments/leases")) {
+      String range = "{ \"from\": \"%s\", \"limit\": 2000 }".formatted(last);
+      for (JsonNode lease : kea.command("lease6-get-page", range).at("/arguments/leases")) {
         last = lease.get("ip-address").asText();
         edit.accept((ObjectNode) lease);
         if (storage.isDatabase()) {
