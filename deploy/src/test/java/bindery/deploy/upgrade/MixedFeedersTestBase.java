@@ -37,6 +37,10 @@ abstract class MixedFeedersTestBase {
     current = PackagedProgram.unpack(programs);
   }
 
+  static PackagedProgram program(String version) {
+    return version.equals("released") ? released : current;
+  }
+
   Cluster startNode(PackagedProgram program) {
     Cluster cluster =
         Cluster.onLoopback(program, directory.resolve("cluster"), 1, Ports.freeBase()).start();
@@ -48,10 +52,11 @@ abstract class MixedFeedersTestBase {
   /** Starts a feeder with the leases of these clients, and waits for a line of its log. */
   RestartableProcess follow(PackagedProgram program, Cluster cluster, String line, int... clients)
       throws IOException {
-    Path file = Files.createTempFile(directory, "leases", ".csv");
-    Files.writeString(
-        file,
-        IntStream.of(clients).mapToObj(this::row).collect(Collectors.joining("", HEADER, "")));
+    return follow(program, cluster, line, leaseFile(rows(0, clients)));
+  }
+
+  /** Starts a feeder for a lease file, and waits for a line of its log. */
+  RestartableProcess follow(PackagedProgram program, Cluster cluster, String line, Path file) {
     RestartableProcess feeder =
         program.start(
             Path.of(file + ".log"),
@@ -72,9 +77,21 @@ abstract class MixedFeedersTestBase {
     }
   }
 
-  private String row(int client) {
+  /** Creates a new lease file with these rows. */
+  Path leaseFile(String rows) throws IOException {
+    return Files.writeString(Files.createTempFile(directory, "leases", ".csv"), HEADER + rows);
+  }
+
+  /** Returns the rows of one-hour leases for clients from 1 to 9, backdated by these seconds. */
+  String rows(int backdatedSeconds, int... clients) {
+    return IntStream.of(clients)
+        .mapToObj(client -> row(client, granted - backdatedSeconds))
+        .collect(Collectors.joining());
+  }
+
+  private static String row(int client, long grantedAt) {
     return "2001:db8:a::10%1$d,00:03:00:01:02:00:00:00:00:0%1$d,3600,%2$d,1,3600,0,1,128,0,0,,,0,,1,0\n"
-        .formatted(client, granted + 3_600);
+        .formatted(client, grantedAt + 3_600);
   }
 
   static void handOver(RestartableProcess owner, RestartableProcess second) {

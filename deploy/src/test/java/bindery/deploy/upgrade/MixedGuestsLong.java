@@ -4,17 +4,12 @@ import static bindery.deploy.testbed.cluster.Cluster.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a guest and its takeover where the node or a feeder is of the previous release. */
 final class MixedGuestsLong extends MixedFeedersTestBase {
-  private static PackagedProgram program(String version) {
-    return version.equals("released") ? released : current;
-  }
-
   @ParameterizedTest(name = "{0} node, {1} owner, {2} guest")
   @CsvSource({
     "released, current, current",
