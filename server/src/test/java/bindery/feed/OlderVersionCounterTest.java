@@ -10,6 +10,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.OpenSession;
+import bindery.log.v1.RemoveFeeder;
 import bindery.model.LeaseKey;
 import bindery.model.NodeApi;
 import bindery.store.BindingStore;
@@ -152,8 +153,11 @@ final class OlderVersionCounterTest {
   @Test
   void leasesOfAnImport_doNotCount() {
     grants(NOW).forEach(store.feed("kea", "import")::send);
-
     assertThat(count(grants(RENEWED))).isEmpty();
+
+    RemoveFeeder.Builder removal = RemoveFeeder.newBuilder().setSource("kea").setFeeder("import");
+    store.apply(Command.newBuilder().setRemoveFeeder(removal));
+    assertThat(count(grants(RENEWED))).as("after its feeder is removed").isEmpty();
   }
 
   @Test

@@ -253,15 +253,19 @@ final class RunningFeederTest {
   }
 
   @Test
-  void lostLastRow_goesOnHold_withTheAdviceToLeaveTheServerRunning() throws Exception {
-    Path leases = leaseFile("leases", 3);
+  void lostLastRows_goOnHold_withTheAdviceToLeaveTheServerRunning() throws Exception {
+    Path leases = leaseFile("leases", 5);
     new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
-    loseLastRows(leases, 1);
+    loseLastRows(leases, 1); // after a clean stop, that is an administrator's edit
+    Feeder second = new Feeder("live", leases, 1).awaitOutput("resynced", 1);
+    awaitLeasesOnLink(4);
+    second.stop();
+    loseLastRows(leases, 3);
 
     new Feeder("live", leases, 1).awaitOutput("resynced", 1);
 
     eventually(() -> assertThat(status().getWarningsList()).containsExactly("sweep-held"));
-    awaitLeasesOnLink(3);
+    awaitLeasesOnLink(4);
     assertThat(guests()).isEmpty();
     assertThat(answer("n\n", "source accept-sweep " + source).err())
         .containsIgnoringWhitespaces("Leave the DHCP server running")

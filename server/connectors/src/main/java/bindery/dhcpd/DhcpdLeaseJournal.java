@@ -41,7 +41,7 @@ public final class DhcpdLeaseJournal implements LeaseJournal {
 
   // dhcpd syncs its file before it replies, and each rewrite can reuse an inode number.
   @Override
-  public boolean hasLost(FilePosition entry, Instant readAt) {
+  public boolean hasLost(FilePosition entry, Instant readAt, boolean hasCrashed) {
     return false;
   }
 }

@@ -35,8 +35,9 @@ record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implem
   }
 
   @Override
-  public boolean hasLost(FilePosition entry, Instant readAt) throws IOException {
-    return journal.hasLost(entry, readAt);
+  public boolean hasLost(FilePosition entry, Instant readAt, boolean hasCrashed)
+      throws IOException {
+    return journal.hasLost(entry, readAt, hasCrashed);
   }
 
   private record ObservedTail(Tail tail, Consumer<Exchange> listener) implements Tail {

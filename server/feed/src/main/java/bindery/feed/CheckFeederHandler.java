@@ -235,8 +235,7 @@ final class CheckFeederHandler implements AutoCloseable {
   }
 
   // A hold makes history unknown from the feeder's last grant. For the feeder of a standby, that
-  // can
-  // be months ago.
+  // can be months ago.
   private static boolean reportsGrants(Source source, Feeder feeder) {
     return source.getFeedersList().stream()
         .filter(SourceMode::isLive)

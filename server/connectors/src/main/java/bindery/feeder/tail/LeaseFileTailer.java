@@ -267,7 +267,10 @@ public final class LeaseFileTailer {
     journal.check();
     // The cluster may be down for hours after a power cut, and a cleanup would remove the evidence.
     Optional<SavedPosition> saved = loadPosition();
-    saved.ifPresent(from -> holdIfLost(from.position(), positionFile.orElseThrow().savedAt()));
+    if (saved.isPresent()) {
+      PositionFile file = positionFile.orElseThrow();
+      holdIfLost(saved.get().position(), file.savedAt(), file.isFromCrashedRun());
+    }
     // Each task can block on the cluster, the server or the file, so each has a thread.
     try (BackgroundRunner runner =
         scheduler.newRunner(
@@ -298,6 +301,9 @@ public final class LeaseFileTailer {
         throw e;
       }
     } finally {
+      if (state.isStopping()) {
+        positionFile.ifPresent(PositionFile::markStopped);
+      }
       withdrawFindings();
       reporter.accept(progress.statusLine());
     }
@@ -386,9 +392,9 @@ public final class LeaseFileTailer {
     }
   }
 
-  private void holdIfLost(FilePosition lastRead, Instant readAt) {
+  private void holdIfLost(FilePosition lastRead, Instant readAt, boolean hasCrashed) {
     try {
-      if (journal.hasLost(lastRead, readAt)) {
+      if (journal.hasLost(lastRead, readAt, hasCrashed)) {
         lifecycle.holdLostLeases(
             "%s has lost its last rows, as after a power cut: line %s was read, and is gone"
                 .formatted(options.file(), lastRead.line()));
@@ -450,7 +456,7 @@ public final class LeaseFileTailer {
               scheduler,
               () -> !probesServer && watcher.areHeartbeatsExpected(),
               uptime,
-              lastRead -> holdIfLost(lastRead, scheduler.instant()));
+              lastRead -> holdIfLost(lastRead, scheduler.instant(), /* hasCrashed= */ false));
     }
 
     @Override

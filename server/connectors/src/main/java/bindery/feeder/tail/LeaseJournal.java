@@ -35,8 +35,10 @@ public interface LeaseJournal {
    * Returns false if the server may have removed that entry itself. May read the whole file.
    *
    * @param readAt a time at which the file still had the entry
+   * @param hasCrashed whether the feeder that read the entry did not stop cleanly. Otherwise the
+   *     host had no power cut, and an administrator may have edited the file
    */
-  boolean hasLost(FilePosition entry, Instant readAt) throws IOException;
+  boolean hasLost(FilePosition entry, Instant readAt, boolean hasCrashed) throws IOException;
 
   /**
    * Returns each entry once and in order as the server appends it, across file rotations. Not

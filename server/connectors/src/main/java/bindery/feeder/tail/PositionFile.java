@@ -15,16 +15,20 @@ import java.util.Optional;
 /**
  * Loads and saves a tailer's position in a file. Each save is atomic and durable, so a crash leaves
  * the old or the new position. A damaged or foreign file is never overwritten, but renamed to
- * {@code FILE.aside}. Not thread-safe.
+ * {@code FILE.aside}. The empty file {@code FILE.running} exists from the first save until a clean
+ * stop. Not thread-safe.
  */
 public final class PositionFile {
   private static final int BYTES_MAX = 64 << 10;
 
   private final Path file;
+  private final Path runningMarker;
   private final SavedPosition.Owner owner;
+  private boolean hasSaved;
 
   PositionFile(Path file, SavedPosition.Owner owner) {
     this.file = file.toAbsolutePath();
+    runningMarker = Path.of(this.file + ".running");
     this.owner = owner;
   }
 
@@ -78,7 +82,25 @@ public final class PositionFile {
 
   /** Durably replaces the saved position. After a failure, the old one may remain. */
   void save(SavedPosition position) throws IOException {
+    if (!hasSaved) {
+      DurableFiles.write(runningMarker, "");
+      hasSaved = true;
+    }
     DurableFiles.write(file, position.format());
+  }
+
+  /**
+   * Returns true if the run that saved the position did not stop cleanly. Call it before a save.
+   */
+  boolean isFromCrashedRun() {
+    return Files.exists(runningMarker);
+  }
+
+  /** Records a clean stop. A position of an earlier run keeps that run's marker. */
+  void markStopped() {
+    if (hasSaved) {
+      var unused = runningMarker.toFile().delete(); // a marker that stays only suggests a crash
+    }
   }
 
   /** Returns when the position was saved, or 1970 if that is unknown. */

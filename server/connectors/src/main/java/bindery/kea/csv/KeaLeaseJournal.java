@@ -66,7 +66,8 @@ public final class KeaLeaseJournal implements LeaseJournal {
   }
 
   @Override
-  public boolean hasLost(FilePosition entry, Instant readAt) throws IOException {
-    return LostRowDetector.hasLost(file, entry, readAt);
+  public boolean hasLost(FilePosition entry, Instant readAt, boolean hasCrashed)
+      throws IOException {
+    return LostRowDetector.hasLost(file, entry, readAt, hasCrashed);
   }
 }

@@ -6,51 +6,65 @@ import bindery.feeder.tail.IdentifiedFile;
 import bindery.feeder.tail.OverwriteDetector;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Detects that Kea's lease file has lost its last rows. Kea does not sync that file, so a power cut
  * can remove rows that a feeder has already read. Kea itself never removes a row from a file: a
  * cleanup and {@code lease6-write} create a new one.
+ *
+ * <p>An administrator can change rows in an editor, delete a lease or empty the file. So unless the
+ * feeder has crashed too, the file must be {@value #ROWS_MIN} rows shorter, and still have a row.
  */
 final class LostRowDetector {
-  private static final List<String> CLEANUP_SUFFIXES = List.of(".1", ".2", ".completed");
+  private static final int ROWS_MIN = 3;
 
   private LostRowDetector() {}
 
   /** Returns true if this is still the file that had the row at that time, and now lacks it. */
-  static boolean hasLost(Path file, FilePosition row, Instant readAt) throws IOException {
+  static boolean hasLost(Path file, FilePosition row, Instant readAt, boolean hasCrashed)
+      throws IOException {
     try (IdentifiedFile opened = IdentifiedFile.open(file)) {
       // The device number can change at a reboot.
-      return opened.identity().inode() == row.file().inode()
-          && !new OverwriteDetector(opened.channel()).contains(OverwriteDetector.Entry.before(row))
-          && !isCleanedUpSince(file, readAt)
-          && !containsElsewhere(opened, row);
+      if (opened.identity().inode() != row.file().inode()
+          || new OverwriteDetector(opened.channel()).contains(OverwriteDetector.Entry.before(row))
+          || isReplacedSince(file, readAt)) {
+        return false;
+      }
+      LineReader lines = new LineReader(Channels.newInputStream(opened.channel()));
+      return !findMoved(lines, row)
+          && (hasCrashed
+              || (lines.lineNumber() > 1 && row.line() - lines.lineNumber() >= ROWS_MIN));
     } catch (NoSuchFileException e) {
       return false;
     }
   }
 
-  // After two cleanups, the new lease file can have the inode number of the old one.
-  private static boolean isCleanedUpSince(Path file, Instant time) {
-    return CLEANUP_SUFFIXES.stream()
-        .map(suffix -> LeaseFileSet.withSuffix(file, suffix).toFile())
-        .anyMatch(other -> other.lastModified() > time.toEpochMilli());
+  // After two cleanups or rewrites, the new lease file can have the inode number of the old one.
+  private static boolean isReplacedSince(Path file, Instant time) throws IOException {
+    Pattern formerFiles =
+        Pattern.compile(
+            Pattern.quote(file.getFileName().toString()) + "\\.(1|2|completed|bak\\d+)");
+    try (Stream<Path> others = Files.list(file.toAbsolutePath().resolveSibling("."))) {
+      return others
+          .map(Path::toFile)
+          .filter(other -> formerFiles.matcher(other.getName()).matches())
+          .anyMatch(other -> other.lastModified() > time.toEpochMilli());
+    }
   }
 
-  // The row moves if an administrator deletes an earlier one in an editor.
-  private static boolean containsElsewhere(IdentifiedFile file, FilePosition row)
-      throws IOException {
-    try (LineReader lines = new LineReader(Channels.newInputStream(file.channel()))) {
-      var unusedHeader = lines.nextComplete();
-      while (lines.nextComplete()) {
-        if (lines.lineBytes() == row.rowBytes()
-            && lines.position(row.file()).rowCrc() == row.rowCrc()) {
-          return true;
-        }
+  /** Reads until it finds the row, which moves if an administrator deletes an earlier one. */
+  private static boolean findMoved(LineReader lines, FilePosition row) throws IOException {
+    var unusedHeader = lines.nextComplete();
+    while (lines.nextComplete()) {
+      if (lines.lineBytes() == row.rowBytes()
+          && lines.position(row.file()).rowCrc() == row.rowCrc()) {
+        return true;
       }
     }
     return false;

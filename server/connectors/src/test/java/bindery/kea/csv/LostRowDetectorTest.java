@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class LostRowDetectorTest {
@@ -23,9 +25,9 @@ final class LostRowDetectorTest {
   private final FilePosition lastRow;
 
   LostRowDetectorTest(@TempDir Path directory) throws IOException {
-    file = Files.writeString(directory.resolve("leases.csv"), "header\none\ntwo\nthree\n");
+    file = Files.writeString(directory.resolve("leases.csv"), "header\nzero\none\ntwo\nthree\n");
     try (LineReader lines = new LineReader(Files.newInputStream(file))) {
-      for (int line = 1; line <= 4; line++) {
+      for (int line = 1; line <= 5; line++) {
         assertThat(lines.nextComplete()).isTrue();
       }
       lastRow = lines.position(FileIdentity.find(file).orElseThrow());
@@ -33,7 +35,7 @@ final class LostRowDetectorTest {
   }
 
   private boolean hasLost() throws IOException {
-    return LostRowDetector.hasLost(file, lastRow, READ_AT);
+    return LostRowDetector.hasLost(file, lastRow, READ_AT, /* hasCrashed= */ true);
   }
 
   @ParameterizedTest
@@ -55,8 +57,8 @@ final class LostRowDetectorTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "header\none\ntwo\nthree\n",
-        "header\none\ntwo\nthree\nfour\n",
+        "header\nzero\none\ntwo\nthree\n",
+        "header\nzero\none\ntwo\nthree\nfour\n",
         "header\ntwo\nthree\n"
       })
   void fileThatHasGrownOrWasEdited_stillHasTheRow(String text) throws IOException {
@@ -75,10 +77,26 @@ final class LostRowDetectorTest {
     assertThat(hasLost()).isFalse();
   }
 
-  @Test
-  void laterCleanup_isNoEvidence_becauseItsFileCanReuseTheInode() throws IOException {
+  @ParameterizedTest
+  @CsvSource({
+    "header zero, true",
+    "header zero one, false",
+    "header ZERO ONE TWO THREE, false",
+    "header, false"
+  })
+  void withoutACrash_onlyAMuchShorterFileIsEvidence(String lines, boolean isLost)
+      throws IOException {
+    Files.write(file, List.of(lines.split(" ")));
+
+    assertThat(LostRowDetector.hasLost(file, lastRow, READ_AT, false)).isEqualTo(isLost);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".2", ".bak4711"})
+  void laterCleanupOrRewrite_isNoEvidence_becauseItsFileCanReuseTheInode(String suffix)
+      throws IOException {
     Files.writeString(file, "header\n");
-    Path cleaned = Files.writeString(LeaseFileSet.withSuffix(file, ".2"), "header\none\n");
+    Path cleaned = Files.writeString(LeaseFileSet.withSuffix(file, suffix), "header\none\n");
 
     Files.setLastModifiedTime(cleaned, FileTime.from(READ_AT.minusSeconds(1)));
     assertThat(hasLost()).isTrue();
@@ -95,6 +113,6 @@ final class LostRowDetectorTest {
         new FilePosition(
             before, lastRow.offset(), lastRow.line(), lastRow.rowBytes(), lastRow.rowCrc());
 
-    assertThat(LostRowDetector.hasLost(file, saved, READ_AT)).isTrue();
+    assertThat(LostRowDetector.hasLost(file, saved, READ_AT, true)).isTrue();
   }
 }

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,9 +31,10 @@ final class HaLostGrantsTest {
     fixture = new HaConnectorFixture(directory);
   }
 
-  // The fake has been running for a minute, and higher numbers are later.
+  // The fake has been running for a minute, and higher numbers are later. One client has 5 and 6.
   private ObjectNode lease(int number) {
-    return FakeKeaHaServer.lease(number).put("cltt", now - 30 + number);
+    String client = FakeKeaHaServer.lease(Math.min(number, 5)).get("duid").asText();
+    return FakeKeaHaServer.lease(number).put("duid", client).put("cltt", now - 12 + number);
   }
 
   private boolean hasAskedForHold() {
@@ -42,17 +44,17 @@ final class HaLostGrantsTest {
   @ParameterizedTest(name = "{0}")
   @CsvSource({
     "nothing is lost, '', '', false",
-    "the last two grants are lost, 4 5, '', true",
-    "the last renewal and the last grant are lost, 5, 4, true",
-    "the last lease was deleted, 5, '', false",
-    "the last lease was backdated, '', 5, false",
-    "earlier leases were deleted, 2 3 4, '', false"
+    "the grants of the last three clients are lost, 3 4 5 6, '', true",
+    "two renewals and a grant are lost, 5 6, 3 4, true",
+    "the leases of the last two clients were deleted, 4 5 6, '', false",
+    "the last lease was backdated, '', 6, false",
+    "earlier leases were deleted, 2 3 4 5, '', false"
   })
   @Tag("slow")
   void restartOfKea(String description, String missing, String older, boolean asksForHold)
       throws IOException {
     fixture.connectAndReconcile(List.of(kea.uri()));
-    for (int number = 2; number <= 5; number++) {
+    for (int number = 2; number <= 6; number++) {
       fixture.sendUpdate(List.of(), List.of(lease(number)));
       if (!missing.contains(Integer.toString(number))) {
         ObjectNode kept = lease(number);
@@ -70,24 +72,50 @@ final class HaLostGrantsTest {
     assertThat(hasAskedForHold()).isEqualTo(asksForHold);
   }
 
+  /** Leaves the file of a feeder that has crashed. The arguments are the CLTs of leases 2 and 3. */
+  private Path crashAfterGrants(long first, long last) throws IOException {
+    return Files.writeString(
+        directory.resolve("last-grants"),
+        "2001:db8::2 %s %s\n2001:db8::3 %s %s\n".formatted(first, now + 2_000, last, now + 2_000));
+  }
+
+  private void keaHasLease(int number, long cltt) {
+    kea.leases.put(FakeKeaHaServer.address(number), lease(number).put("cltt", cltt));
+  }
+
+  // Kea starts after the feeder, as its service does.
+  private void startBoth() throws IOException {
+    kea.stop();
+    fixture.connect(List.of(kea.uri()), HaConnectorFixture.LONG_INTERVAL, Optional.empty());
+    kea.startAgain();
+    fixture.awaitNoGap();
+  }
+
   @Test
   void crashOfBoth_withOneLostGrant_asksForAHold() throws IOException {
-    Path grants = directory.resolve("last-grants");
-    Files.writeString(
-        grants, "%s %s %s\n".formatted(FakeKeaHaServer.address(1), now - 200, now + 2_000));
+    Path grants = crashAfterGrants(now - 200, now - 200);
+    keaHasLease(2, now - 200);
 
-    fixture.connectAndReconcile(List.of(kea.uri()));
+    startBoth();
 
     assertThat(fixture.cluster().opens()).last().matches(Open::getServerWentBack);
-    assertThat(fixture.cluster().opens()).noneMatch(Open::hasReplacesInstance);
     await().atMost(TIMEOUT).until(() -> Files.notExists(grants));
   }
 
   @Test
-  void crashOfTheFeederAlone_asksForNoHold() throws IOException {
-    Files.writeString(
-        directory.resolve("last-grants"),
-        "%s %s %s\n".formatted(FakeKeaHaServer.address(1), now - 20, now + 2_000));
+  @Tag("slow")
+  void keaThatRanOnAfterTheFeedersCrash_hasLostNothing() throws IOException {
+    var unused = crashAfterGrants(now - 200, now - 190);
+    keaHasLease(2, now - 100);
+
+    startBoth();
+
+    assertThat(hasAskedForHold()).isFalse();
+  }
+
+  @Test
+  void leaseThatMayHaveBeenReleasedBeforeTheFeederStarted_isNoEvidence() throws IOException {
+    var unused = crashAfterGrants(now - 200, now - 190);
 
     fixture.connectAndReconcile(List.of(kea.uri()));
 

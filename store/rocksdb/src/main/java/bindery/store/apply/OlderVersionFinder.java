@@ -117,12 +117,12 @@ public final class OlderVersionFinder {
             < stored.granted();
   }
 
-  // The server never had what an import or a guest wrote. A guest that has taken over is no longer
-  // listed. A grant in the future shows only that a clock has been set back.
+  // The server never had what an import or a guest wrote. A grant in the future shows only that a
+  // clock has been set back.
   private boolean isLiveGrantOfThisServer(LeaseRecord stored) {
     long serverTime = feeder.serverTime();
     return stored.onlySource() == source.id()
-        && (stored.feeder() == feeder.id() || !source.hasFeeder(stored.feeder()))
+        && stored.feeder() == feeder.id()
         && stored.granted() <= Math.max(serverTime, feeder.time().second()) + CLOCK_ERROR_SECONDS
         && stored.isLive(Math.min(serverTime, feeder.time().second()));
   }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +26,19 @@ import org.slf4j.LoggerFactory;
  * the {@link RecentGrants}.
  *
  * <p>A power cut loses the end of the lease file, so only the missing grants after the last one
- * that Kea still has are evidence. An administrator may have deleted or backdated a single lease.
- * So it takes two, unless the feeder has crashed too. Times are seconds since 1970 by Kea's clock.
- * Not thread-safe.
+ * that Kea still has are evidence. An administrator may have deleted or backdated the leases of the
+ * newest client. So it takes {@value #CLIENTS_MIN} clients, unless the feeder has crashed too.
+ * Times are seconds since 1970 by Kea's clock. Not thread-safe.
  */
 public final class LostGrantDetector {
   private static final Logger LOG = LoggerFactory.getLogger(LostGrantDetector.class);
 
   // Linux writes a changed file to the disk within about 30 s. Virtual disks can take longer.
-  private static final long UNSYNCED_SECONDS_MAX = 300;
+  private static final long UNSYNCED_SECONDS_MAX = 120;
+  // If Kea has served for longer before this feeder started, a missing lease may have been
+  // released.
+  private static final long UNOBSERVED_SECONDS_MAX = 30;
+  private static final int CLIENTS_MIN = 3;
 
   private final HaContext context;
   private final RecentGrants grants;
@@ -41,6 +46,7 @@ public final class LostGrantDetector {
   private final ClusterFeed feed;
   private final int pageLeases;
   private final LineLimit logLimit;
+  private final long startNanos;
   // The grants up to this time are evidence. They stay in the file until the cluster has the hold.
   private long reportedUntil;
 
@@ -55,6 +61,7 @@ public final class LostGrantDetector {
     this.monitor = monitor;
     this.feed = feed;
     this.pageLeases = pageLeases;
+    startNanos = context.scheduler().nanoTime();
     logLimit = new LineLimit(1, Duration.ofHours(1), context.scheduler()::nanoTime);
   }
 
@@ -72,7 +79,7 @@ public final class LostGrantDetector {
     long now = context.keaClock().instant().getEpochSecond();
     try {
       List<Grant> lost = findLost(poll, grants.newestUntil(latest), started, now);
-      if (lost.size() > 1 || lost.stream().anyMatch(Grant::isInherited)) {
+      if (isEvidence(lost)) {
         feed.holdLostLeases(
             "Kea has restarted without at least %s that it had just reported, such as that of %s, as after a power cut"
                 .formatted(Plural.of(lost.size(), "grant"), lost.get(0).lease()));
@@ -90,11 +97,15 @@ public final class LostGrantDetector {
     }
   }
 
+  private static boolean isEvidence(List<Grant> lost) {
+    return lost.stream().anyMatch(Grant::isInherited)
+        || lost.stream().map(Grant::clientHash).distinct().count() >= CLIENTS_MIN;
+  }
+
   private List<Grant> findLost(PollResult poll, List<Grant> newestFirst, long started, long now)
       throws IOException, InterruptedException {
-    List<Grant> lost = new ArrayList<>();
     if (newestFirst.isEmpty()) {
-      return lost;
+      return List.of();
     }
     LeaseLookup found =
         new LeaseLookup(
@@ -102,18 +113,26 @@ public final class LostGrantDetector {
             newestFirst.stream().map(Grant::lease).collect(Collectors.toSet()),
             pageLeases,
             context.relayVariables().get());
+    long listenedSeconds =
+        TimeUnit.NANOSECONDS.toSeconds(context.scheduler().nanoTime() - startNanos);
+    boolean mayHaveMissedEnds = now - started - listenedSeconds > UNOBSERVED_SECONDS_MAX;
+    List<Grant> lost = new ArrayList<>();
+    // The CLT of the last row that Kea is known to have loaded. It then has all earlier rows too.
+    long loaded = 0;
     for (Grant grant : newestFirst) {
       long cltt = newestCltt(found, grant);
-      if (cltt < grant.cltt()) {
-        // Its end may have arrived during the lookup, and Kea deletes expired leases.
-        if (grants.contains(grant) && grant.expiry() > now) {
-          lost.add(grant);
-        }
-      } else if (cltt < started - KeaServerPoller.ROUNDING_SECONDS) {
-        break; // Kea has loaded this row, and so all earlier ones
+      if (cltt >= grant.cltt()) {
+        loaded =
+            cltt < started - KeaServerPoller.ROUNDING_SECONDS ? Math.max(loaded, cltt) : loaded;
+      } else if (loaded == 0
+          && (cltt != 0 || !mayHaveMissedEnds)
+          && grant.expiry() > now // Kea deletes expired leases
+          && grants.contains(grant)) { // its end may have arrived during the lookup
+        lost.add(grant);
       }
     }
-    return lost;
+    long lastLoaded = loaded;
+    return lost.stream().filter(grant -> grant.cltt() >= lastLoaded).toList();
   }
 
   /** Returns 0 if no server has the lease. */

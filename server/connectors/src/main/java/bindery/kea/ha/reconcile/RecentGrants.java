@@ -62,9 +62,10 @@ public final class RecentGrants {
   /**
    * Describes one grant or renewal.
    *
+   * @param clientHash distinguishes the clients of this run; 0 in an inherited grant
    * @param isInherited whether an earlier run of the feeder has stored it, and did not stop cleanly
    */
-  record Grant(LeaseKey lease, long cltt, long expiry, boolean isInherited) {
+  record Grant(LeaseKey lease, long cltt, long expiry, int clientHash, boolean isInherited) {
     static Grant parse(String line) {
       String[] fields = line.split(" ", -1);
       if (fields.length != 3) {
@@ -74,7 +75,7 @@ public final class RecentGrants {
           fields[0].contains("/")
               ? LeaseKey.ofPrefix(Ipv6Prefix.parse(fields[0]))
               : LeaseKey.ofAddress(Ipv6Address.parse(fields[0]));
-      return new Grant(lease, Long.parseLong(fields[1]), Long.parseLong(fields[2]), true);
+      return new Grant(lease, Long.parseLong(fields[1]), Long.parseLong(fields[2]), 0, true);
     }
 
     String format() {
@@ -117,7 +118,7 @@ public final class RecentGrants {
       grants.remove(key);
       if (lease.getOperation() == LeaseUpdate.Operation.PUT) {
         long expiry = update.getCltt() + Integer.toUnsignedLong(lease.getValid());
-        add(new Grant(key, update.getCltt(), expiry, false));
+        add(new Grant(key, update.getCltt(), expiry, update.getClient().hashCode(), false));
       }
     }
   }
@@ -184,6 +185,7 @@ public final class RecentGrants {
               e.toString());
         }
         hasFailed = true;
+        var unused = file.toFile().delete(); // its grants may end unnoticed, and would look lost
       }
     }
   }
