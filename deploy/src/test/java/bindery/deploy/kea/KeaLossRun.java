@@ -91,6 +91,8 @@ final class KeaLossRun {
   }
 
   private void cutPower() throws IOException {
+    // Updates that still wait in Kea would reach the feeder after the grants that get lost.
+    var unused = awaitNodesMatchKea();
     long syncedBytes = Files.size(kea.leaseFile());
     List<DhcpClient> lost = connect(LOST_IN_POWER_CUT);
     KeaLeaseSnapshot granted = awaitNodesMatchKea();

@@ -6,10 +6,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Tests that {@code kea-csv} does not mistake the ordinary maintenance of a busy Kea for a loss of
- * leases.
- */
+/** Tests that no feeder mistakes the ordinary maintenance of a busy Kea for a loss of leases. */
 final class KeaMaintenanceLong {
   private static final long TIMEOUT_MINUTES = 30;
 
@@ -19,6 +16,12 @@ final class KeaMaintenanceLong {
   @ValueSource(booleans = {true, false})
   void tailer_holdsNothing(boolean hasAffinity) throws Exception {
     run("kea-csv", hasAffinity);
+  }
+
+  @ParameterizedTest(name = "lease affinity: {0}")
+  @ValueSource(booleans = {true, false})
+  void haBackup_holdsNothing(boolean hasAffinity) throws Exception {
+    run("kea-ha", hasAffinity);
   }
 
   private void run(String feeder, boolean hasAffinity) throws Exception {

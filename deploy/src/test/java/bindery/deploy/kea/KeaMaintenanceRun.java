@@ -18,8 +18,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Restarts a real Kea with SIGTERM under load, and lets it clean up its lease file. Neither loses a
- * lease, so the run fails if the feeder reports a loss or the node starts a hold.
+ * Restarts a real Kea with SIGTERM under load, lets it clean up its lease file, and has it rewrite
+ * that file. None of this loses a lease, so the run fails if the feeder reports a loss or the node
+ * starts a hold.
  *
  * <p>Some clients release their leases right after the grant. A stopping Kea drops the updates that
  * it has not yet sent, so {@code kea-ha} can see such a grant without its release. The property
@@ -30,6 +31,7 @@ final class KeaMaintenanceRun {
   private static final KeaVersion VERSION = KeaVersion.of(System.getProperty("kea.suite", "sid"));
   private static final int RESTARTS = Integer.getInteger("kea.restarts", 20);
   private static final int BRIEF_CLIENTS_PER_SECOND = Integer.getInteger("kea.brief-clients", 200);
+  private static final int RESTARTS_PER_REWRITE = 5;
   private static final int CLEANUP_SECONDS = 2;
   private static final int RELAYS = 4;
   private static final int MAX_PER_SECOND = 100;
@@ -81,19 +83,24 @@ final class KeaMaintenanceRun {
       for (int restart = 1; restart <= RESTARTS; restart++) {
         long cleanups = kea.cleanupCount();
         kea.process().awaitCondition("a cleanup", () -> kea.cleanupCount() > cleanups);
+        if (restart % RESTARTS_PER_REWRITE == 0) {
+          load.awaitExchanges(EXCHANGES_PER_STEP); // lets a tailer reach the file after the cleanup
+          kea.execute("lease6-write", "{ \"filename\": \"%s\" }".formatted(KeaConfig.LEASE_FILE));
+        }
         load.awaitExchanges(EXCHANGES_PER_STEP);
         restartKea(restart);
       }
       load.stop();
       brief.stop();
       System.out.println(
-          "feeder=%s affinity=%s seconds=%d restarts=%d cleanups=%d %s brief_clients=%d reported_losses=%d"
+          "feeder=%s affinity=%s seconds=%d restarts=%d cleanups=%d rewrites=%d %s brief_clients=%d reported_losses=%d"
               .formatted(
                   feeder.name(),
                   hasAffinity,
                   Duration.ofNanos(System.nanoTime() - startNanos).toSeconds(),
                   RESTARTS,
                   kea.cleanupCount(),
+                  RESTARTS / RESTARTS_PER_REWRITE,
                   load.summary(),
                   brief.released(),
                   reportedLosses().size()));

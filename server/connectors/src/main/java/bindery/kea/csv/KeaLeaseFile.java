@@ -56,6 +56,7 @@ final class KeaLeaseFile implements Closeable {
   private @Nullable FilePosition position; // null until all rows up to one are read
 
   private @Nullable LastRowIndex lastRows; // null once the indexed rows are read
+  private boolean isOutdated;
   private long rowsBefore; // in earlier files
   private long indexedLines;
   private long tornRows;
@@ -231,11 +232,17 @@ final class KeaLeaseFile implements Closeable {
     }
   }
 
+  /** Notes that a later file has, or is about to get, the current state of every lease. */
+  void markOutdated() {
+    isOutdated = true;
+  }
+
   private boolean isCurrent(LeaseRowCells row, long line) {
     if (line > indexedLines) {
       lastRows = null;
     }
-    return lastRows == null || lastRows.isLast(row.text("address"), rowsBefore + line);
+    return !isOutdated
+        && (lastRows == null || lastRows.isLast(row.text("address"), rowsBefore + line));
   }
 
   // Rows appended after the file was opened are left out. Otherwise offset() could reach the size

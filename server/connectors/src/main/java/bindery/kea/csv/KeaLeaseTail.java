@@ -87,6 +87,10 @@ final class KeaLeaseTail implements LeaseJournal.Tail {
       if (!set.get(set.size() - 1).name().equals(base.toString())) {
         throw new NoSuchFileException(base.toString(), null, "no such lease file");
       }
+      if (LeaseFileSet.isRewritten(base)) {
+        // Kea may still be writing its leases, and the older rows must not set them back.
+        set.subList(0, set.size() - 1).forEach(KeaLeaseFile::markOutdated);
+      }
       KeaLeaseTail tail = new KeaLeaseTail(base, interval, variables, nanoClock, set);
       succeeded = true;
       return tail;

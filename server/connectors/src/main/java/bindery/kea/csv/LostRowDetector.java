@@ -6,12 +6,9 @@ import bindery.feeder.tail.IdentifiedFile;
 import bindery.feeder.tail.OverwriteDetector;
 import java.io.IOException;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Detects that Kea's lease file has lost its last rows. Kea does not sync that file, so a power cut
@@ -47,15 +44,8 @@ final class LostRowDetector {
 
   // After two cleanups or rewrites, the new lease file can have the inode number of the old one.
   private static boolean isReplacedSince(Path file, Instant time) throws IOException {
-    Pattern formerFiles =
-        Pattern.compile(
-            Pattern.quote(file.getFileName().toString()) + "\\.(1|2|completed|bak\\d+)");
-    try (Stream<Path> others = Files.list(file.toAbsolutePath().resolveSibling("."))) {
-      return others
-          .map(Path::toFile)
-          .filter(other -> formerFiles.matcher(other.getName()).matches())
-          .anyMatch(other -> other.lastModified() > time.toEpochMilli());
-    }
+    String suffixes = LeaseFileSet.CLEANUP_SUFFIXES + "|" + LeaseFileSet.REWRITE_SUFFIX;
+    return LeaseFileSet.lastModified(file, suffixes) > time.toEpochMilli();
   }
 
   /** Reads until it finds the row, which moves if an administrator deletes an earlier one. */

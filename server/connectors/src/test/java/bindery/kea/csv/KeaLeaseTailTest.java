@@ -12,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -115,6 +116,19 @@ final class KeaLeaseTailTest {
 
     assertThat(readCurrent(tail)).containsExactly(true, true);
     assertThat(readCurrent(resume(saved))).containsExactly(false, true);
+  }
+
+  @Test
+  void next_whileKeaRewritesItsFile_flagsNoOlderRowAsCurrent() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    kea.rotate();
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT + 9));
+    Path former = Files.createFile(LeaseFileSet.withSuffix(kea.base, ".bak4711"));
+
+    assertThat(readCurrent(openTail())).containsExactly(false, false, true);
+
+    Files.setLastModifiedTime(former, FileTime.fromMillis(1));
+    assertThat(readCurrent(openTail())).as("after a cleanup").containsExactly(false, true, true);
   }
 
   @Test

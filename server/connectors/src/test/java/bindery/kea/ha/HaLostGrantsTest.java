@@ -63,13 +63,44 @@ final class HaLostGrantsTest {
             older.contains(Integer.toString(number)) ? kept.put("cltt", now - 600) : kept);
       }
     }
-    fixture.awaitNoGap(); // updates of this age look like a backlog
-    long syncs = fixture.cluster().syncs();
 
-    kea.restart();
-    await().atMost(TIMEOUT).until(() -> fixture.cluster().lastEndSyncAfter(syncs).isPresent());
+    restartKea();
 
     assertThat(hasAskedForHold()).isEqualTo(asksForHold);
+  }
+
+  @Test
+  @Tag("slow")
+  void restartOfKea_whoseClientsReleaseAtOnce_mayHaveDroppedTheLastReleases() throws IOException {
+    fixture.connectAndReconcile(List.of(kea.uri()));
+    for (int number = 2; number <= 5; number++) {
+      fixture.sendUpdate(List.of(), List.of(lease(number)));
+    }
+    fixture.sendUpdate(List.of(lease(2)), List.of());
+
+    restartKea();
+
+    assertThat(hasAskedForHold()).isFalse();
+  }
+
+  @Test
+  @Tag("slow")
+  void grantInKeasFirstSecond_staysInTheFile() throws IOException {
+    kea.restart();
+    fixture.connectAndReconcile(List.of(kea.uri()));
+    fixture.sendUpdate(List.of(), List.of(lease(2).put("cltt", now)));
+    long polls = kea.commandCount("status-get");
+
+    await().atMost(TIMEOUT).until(() -> kea.commandCount("status-get") > polls + 2);
+
+    await().atMost(TIMEOUT).until(() -> Files.exists(directory.resolve("last-grants")));
+  }
+
+  private void restartKea() {
+    fixture.awaitNoGap(); // updates of this age look like a backlog
+    long syncs = fixture.cluster().syncs();
+    kea.restart();
+    await().atMost(TIMEOUT).until(() -> fixture.cluster().lastEndSyncAfter(syncs).isPresent());
   }
 
   /** Leaves the file of a feeder that has crashed. The arguments are the CLTs of leases 2 and 3. */

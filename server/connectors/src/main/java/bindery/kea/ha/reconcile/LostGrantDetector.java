@@ -47,8 +47,9 @@ public final class LostGrantDetector {
   private final int pageLeases;
   private final LineLimit logLimit;
   private final long startNanos;
-  // The grants up to this time are evidence. They stay in the file until the cluster has the hold.
-  private long reportedUntil;
+  private long checkedStart;
+  // These grants are evidence. They stay in the file until the cluster has the hold.
+  private List<Grant> reported = List.of();
 
   public LostGrantDetector(
       HaContext context,
@@ -70,22 +71,26 @@ public final class LostGrantDetector {
     if (!poll.incompleteReasons().isEmpty() || poll.toRead().isEmpty() || feed.awaitsHold()) {
       return;
     }
-    if (reportedUntil != 0) {
-      grants.forgetUntil(reportedUntil);
-      reportedUntil = 0;
-    }
+    grants.forget(reported);
+    reported = List.of();
     long started = monitor.earliestStart();
-    long latest = started + KeaServerPoller.ROUNDING_SECONDS;
     long now = context.keaClock().instant().getEpochSecond();
+    if (Math.abs(started - checkedStart) <= KeaServerPoller.ROUNDING_SECONDS) {
+      grants.forgetUntil(now - UNSYNCED_SECONDS_MAX);
+      return;
+    }
     try {
-      List<Grant> lost = findLost(poll, grants.newestUntil(latest), started, now);
+      List<Grant> last = grants.newestUntil(started + KeaServerPoller.ROUNDING_SECONDS);
+      List<Grant> lost = findLost(poll, last, started, now);
+      checkedStart = started;
       if (isEvidence(lost)) {
         feed.holdLostLeases(
             "Kea has restarted without at least %s that it had just reported, such as that of %s, as after a power cut"
                 .formatted(Plural.of(lost.size(), "grant"), lost.get(0).lease()));
-        reportedUntil = latest;
+        reported = lost;
       } else {
-        grants.forgetUntil(Math.max(latest, now - UNSYNCED_SECONDS_MAX));
+        grants.forget(lost);
+        grants.forgetUntil(now - UNSYNCED_SECONDS_MAX);
       }
     } catch (IOException e) {
       if (logLimit.admits()) {
@@ -115,7 +120,8 @@ public final class LostGrantDetector {
             context.relayVariables().get());
     long listenedSeconds =
         TimeUnit.NANOSECONDS.toSeconds(context.scheduler().nanoTime() - startNanos);
-    boolean mayHaveMissedEnds = now - started - listenedSeconds > UNOBSERVED_SECONDS_MAX;
+    boolean mayHaveMissedEnds =
+        now - started - listenedSeconds > UNOBSERVED_SECONDS_MAX || hasBriefClients(newestFirst);
     List<Grant> lost = new ArrayList<>();
     // The CLT of the last row that Kea is known to have loaded. It then has all earlier rows too.
     long loaded = 0;
@@ -133,6 +139,13 @@ public final class LostGrantDetector {
     }
     long lastLoaded = loaded;
     return lost.stream().filter(grant -> grant.cltt() >= lastLoaded).toList();
+  }
+
+  // A stopping Kea drops the updates that it has not sent. If some clients release soon after their
+  // grants, those can be the releases of the last grants.
+  private boolean hasBriefClients(List<Grant> newestFirst) {
+    return newestFirst.stream().noneMatch(Grant::isInherited)
+        && grants.lastEndedCltt() >= newestFirst.get(0).cltt() - UNSYNCED_SECONDS_MAX;
   }
 
   /** Returns 0 if no server has the lease. */

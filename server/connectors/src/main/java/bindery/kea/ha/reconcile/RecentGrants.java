@@ -55,6 +55,8 @@ public final class RecentGrants {
 
   @GuardedBy("this") private final Deque<Grant> ofLastSecond = new ArrayDeque<>();
 
+  @GuardedBy("this") private long endedCltt;
+
   @GuardedBy("fileLock") private List<Grant> saved;
 
   @GuardedBy("fileLock") private boolean hasFailed;
@@ -115,10 +117,12 @@ public final class RecentGrants {
     for (LeaseUpdate lease : update.getLeasesList()) {
       LeaseKey key =
           ConflictQueue.keyOf(lease.getKind(), lease.getAddress(), lease.getPrefixLength());
-      grants.remove(key);
+      Grant replaced = grants.remove(key);
       if (lease.getOperation() == LeaseUpdate.Operation.PUT) {
         long expiry = update.getCltt() + Integer.toUnsignedLong(lease.getValid());
         add(new Grant(key, update.getCltt(), expiry, update.getClient().hashCode(), false));
+      } else if (replaced != null) {
+        endedCltt = replaced.cltt();
       }
     }
   }
@@ -144,8 +148,17 @@ public final class RecentGrants {
     return found.stream().filter(grant -> grant.cltt() <= time).limit(NEWEST_MAX).toList();
   }
 
+  /** Returns the CLT of the last remembered grant whose end Kea has reported; 0 if none. */
+  synchronized long lastEndedCltt() {
+    return endedCltt;
+  }
+
   synchronized boolean contains(Grant grant) {
     return grant.equals(grants.get(grant.lease()));
+  }
+
+  synchronized void forget(List<Grant> checked) {
+    checked.forEach(grant -> grants.remove(grant.lease(), grant));
   }
 
   /** Forgets the grants with a CLT up to this time, and all those of an earlier run. */
