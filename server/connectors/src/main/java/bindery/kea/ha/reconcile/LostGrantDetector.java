@@ -35,8 +35,7 @@ public final class LostGrantDetector {
 
   // Linux writes a changed file to the disk within about 30 s. Virtual disks can take longer.
   private static final long UNSYNCED_SECONDS_MAX = 120;
-  // If Kea has served for longer before this feeder started, a missing lease may have been
-  // released.
+  // If Kea has served for longer without this feeder, a missing lease may have been released.
   private static final long UNOBSERVED_SECONDS_MAX = 30;
   private static final int CLIENTS_MIN = 3;
 
