@@ -82,7 +82,7 @@ abstract class MixedFeedersTestBase {
     return Files.writeString(Files.createTempFile(directory, "leases", ".csv"), HEADER + rows);
   }
 
-  /** Returns the rows of one-hour leases for clients from 1 to 9, backdated by these seconds. */
+  /** Returns the rows of one-hour leases for clients from 0 to 9, backdated by these seconds. */
   String rows(int backdatedSeconds, int... clients) {
     return IntStream.of(clients)
         .mapToObj(client -> row(client, granted - backdatedSeconds))

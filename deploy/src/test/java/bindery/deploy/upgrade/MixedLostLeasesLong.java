@@ -22,8 +22,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * the feeder must keep feeding.
  */
 final class MixedLostLeasesLong extends MixedFeedersTestBase {
-  private static final int[] KEPT = {1, 2, 3, 4, 5, 6};
-  private static final int[] LOST = {7, 8};
+  private static final int[] KEPT = {0, 1, 2, 3, 4, 5};
+  // A feeder that has not crashed takes a loss of one or two rows for an edit of the file.
+  private static final int[] LOST = {6, 7, 8};
   private static final int NEW_CLIENT = 9;
   private static final int BACKDATED_SECONDS = 1_800;
   private static final String WENT_BACK = "event=server_went_back";
