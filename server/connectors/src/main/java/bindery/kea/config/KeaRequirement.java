@@ -156,7 +156,7 @@ public enum KeaRequirement {
       Feeders.HA,
       "A pair exchanges heartbeats at least every 15 s",
       Impact.DETAILS,
-      "The feeder assumes a partition, and reconciles repeatedly",
+      "The feeder assumes that each server may have served alone. So while one is stopped, a gap stays open, and reconciliation removes no leases",
       "Set `\"heartbeat-delay\": 10000`"),
   SPLIT_POOLS(
       Feeders.HA,

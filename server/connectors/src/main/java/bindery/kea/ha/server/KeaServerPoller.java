@@ -121,7 +121,8 @@ public final class KeaServerPoller {
   /**
    * The last known state of a server; times are by its own clock.
    *
-   * @param isAlone whether it served without updating its partner at or since the previous poll
+   * @param isAlone whether it served without updating its partner at or since the previous poll.
+   *     Kea's count of unsent updates shows a failover that began and ended between two polls.
    */
   private record ServerState(
       long started,
@@ -139,7 +140,7 @@ public final class KeaServerPoller {
           previous == null ? started : correctForDelay(started, pollSeconds, previous.started),
           previous == null ? reloaded : correctForDelay(reloaded, pollSeconds, previous.reloaded),
           isServing,
-          (isServing && servesAlone(status))
+          isStandalone(status)
               || (previous != null && status.unsentUpdates() > previous.unsentUpdates),
           status.unsentUpdates(),
           status.names());
@@ -193,7 +194,7 @@ public final class KeaServerPoller {
         current = ServerState.of(status, pollSeconds, previous);
         unsyncedServers.recordStatus(
             server.uri(),
-            current.isServing() && servesAlone(status),
+            current.isServing() && mayServeAloneSoon(status),
             status.unsentUpdates(),
             nowSeconds);
         if (!isBackup(status)) {
@@ -284,9 +285,14 @@ public final class KeaServerPoller {
     return unconfigured;
   }
 
-  private static boolean servesAlone(HaStatus status) {
-    return status.isPartnerSilent()
-        || status.states().stream().anyMatch(STANDALONE_STATES::contains);
+  private static boolean isStandalone(HaStatus status) {
+    return status.states().stream().anyMatch(STANDALONE_STATES::contains);
+  }
+
+  // A server with a silent partner can fail over and crash before the next poll. The silence alone
+  // opens no gap: with short timers, Kea also reports it for a heartbeat that is a second late.
+  private static boolean mayServeAloneSoon(HaStatus status) {
+    return status.isPartnerSilent() || isStandalone(status);
   }
 
   private List<ProbeResult> probeAll(List<KeaServer> targets) throws InterruptedException {
