@@ -3,16 +3,13 @@ package bindery.kea.csv;
 import bindery.feeder.FileIdentity;
 import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
-import java.io.File;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,11 +23,6 @@ import org.slf4j.LoggerFactory;
  * so that the open files form a set that existed at one moment. Later renames do not affect them.
  */
 final class LeaseFileSet {
-  static final String CLEANUP_SUFFIXES = "1|2|completed";
-
-  /** {@code lease6-write} renames the lease file to this suffix, with Kea's process ID. */
-  static final String REWRITE_SUFFIX = "bak\\d+";
-
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileSet.class);
   private static final int ATTEMPTS_MAX = 5;
 
@@ -121,30 +113,17 @@ final class LeaseFileSet {
     return identity.isPresent();
   }
 
-  /**
-   * Returns when the last file with such a suffix was written, in milliseconds since 1970; 0 if
-   * there is none.
-   *
-   * @param suffixes a regular expression
-   */
-  static long lastModified(Path base, String suffixes) throws IOException {
-    Pattern names = Pattern.compile(Pattern.quote(base.getFileName() + ".") + "(" + suffixes + ")");
-    try (Stream<Path> siblings = Files.list(base.toAbsolutePath().resolveSibling("."))) {
-      return siblings
-          .map(Path::toFile)
-          .filter(sibling -> names.matcher(sibling.getName()).matches())
-          .mapToLong(File::lastModified)
-          .max()
-          .orElse(0);
-    } catch (AccessDeniedException e) {
-      return 0; // a feeder needs no right to list the directory
-    }
+  /** Returns when a cleanup file was last written, in milliseconds since 1970; 0 without one. */
+  static long lastCleanupMillis(Path base) {
+    return Stream.of(".1", ".2", ".completed")
+        .mapToLong(suffix -> withSuffix(base, suffix).toFile().lastModified())
+        .max()
+        .orElse(0);
   }
 
   /** Returns true if {@code lease6-write} has replaced the lease file since the last cleanup. */
   static boolean isRewritten(Path base) throws IOException {
-    long rewritten = lastModified(base, REWRITE_SUFFIX);
-    return rewritten != 0 && rewritten >= lastModified(base, CLEANUP_SUFFIXES);
+    return !RewriteBackups.writtenSince(base, lastCleanupMillis(base)).isEmpty();
   }
 
   static Path withSuffix(Path base, String suffix) {

@@ -29,8 +29,8 @@ final class LostRowDetector {
     try (IdentifiedFile opened = IdentifiedFile.open(file)) {
       // The device number can change at a reboot.
       if (opened.identity().inode() != row.file().inode()
-          || new OverwriteDetector(opened.channel()).contains(OverwriteDetector.Entry.before(row))
-          || isReplacedSince(file, readAt)) {
+          || hasAtItsOffset(opened, row)
+          || isReplacedSince(file, row, readAt)) {
         return false;
       }
       LineReader lines = new LineReader(Channels.newInputStream(opened.channel()));
@@ -43,9 +43,24 @@ final class LostRowDetector {
   }
 
   // After two cleanups or rewrites, the new lease file can have the inode number of the old one.
-  private static boolean isReplacedSince(Path file, Instant time) throws IOException {
-    String suffixes = LeaseFileSet.CLEANUP_SUFFIXES + "|" + LeaseFileSet.REWRITE_SUFFIX;
-    return LeaseFileSet.lastModified(file, suffixes) > time.toEpochMilli();
+  private static boolean isReplacedSince(Path file, FilePosition row, Instant time)
+      throws IOException {
+    if (LeaseFileSet.lastCleanupMillis(file) > time.toEpochMilli()) {
+      return true;
+    }
+    for (Path backup : RewriteBackups.writtenSince(file, time.toEpochMilli() + 1)) {
+      try (IdentifiedFile opened = IdentifiedFile.open(backup)) {
+        // A file with the row is an administrator's copy. Kea's rename would have kept the inode.
+        if (!hasAtItsOffset(opened, row)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasAtItsOffset(IdentifiedFile file, FilePosition row) throws IOException {
+    return new OverwriteDetector(file.channel()).contains(OverwriteDetector.Entry.before(row));
   }
 
   /** Reads until it finds the row, which moves if an administrator deletes an earlier one. */

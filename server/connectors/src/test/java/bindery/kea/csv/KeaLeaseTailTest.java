@@ -1,5 +1,6 @@
 package bindery.kea.csv;
 
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,6 +21,8 @@ import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests tailing a Kea lease file across cleanups, with a fake clock. */
 final class KeaLeaseTailTest {
@@ -123,12 +126,27 @@ final class KeaLeaseTailTest {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
     kea.rotate();
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT + 9));
-    Path former = Files.createFile(LeaseFileSet.withSuffix(kea.base, ".bak4711"));
+    Path former = Files.copy(kea.base, LeaseFileSet.withSuffix(kea.base, ".bak4711"));
+    Files.write(former, List.of(KeaLeaseFileSimulator.grantRow(2, CLTT + 9)), APPEND);
 
     assertThat(readCurrent(openTail())).containsExactly(false, false, true);
 
     Files.setLastModifiedTime(former, FileTime.fromMillis(1));
     assertThat(readCurrent(openTail())).as("after a cleanup").containsExactly(false, true, true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".bak1", ".bak4711", ".bak20270104"})
+  void next_afterAnAdministratorsCopy_flagsOlderRowsAsCurrent(String suffix) throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    kea.rotate();
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT + 9));
+    Files.copy(kea.base, LeaseFileSet.withSuffix(kea.base, suffix));
+
+    assertThat(readCurrent(openTail())).containsExactly(false, true, true);
+
+    kea.append(KeaLeaseFileSimulator.grantRow(3, CLTT + 9));
+    assertThat(readCurrent(openTail())).containsExactly(false, true, true, true);
   }
 
   @Test

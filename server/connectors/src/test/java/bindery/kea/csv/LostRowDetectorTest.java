@@ -92,7 +92,7 @@ final class LostRowDetectorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {".2", ".bak4711"})
+  @ValueSource(strings = {".2", ".bak1", ".bak4711", ".bak4194303"})
   void laterCleanupOrRewrite_isNoEvidence_becauseItsFileCanReuseTheInode(String suffix)
       throws IOException {
     Files.writeString(file, "header\n");
@@ -103,6 +103,22 @@ final class LostRowDetectorTest {
 
     Files.setLastModifiedTime(cleaned, FileTime.from(READ_AT.plusSeconds(1)));
     assertThat(hasLost()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    ".bak1, header zero one", // copied after the loss
+    ".bak1, header zero", // and Kea has written a row since
+    ".bak1, header zero one two three", // copied before an older file was restored
+    ".bak20270104, header other", // no process has these IDs
+    ".bak0104, header other"
+  })
+  void administratorsCopy_doesNotHideTheLoss(String suffix, String lines) throws IOException {
+    Files.writeString(file, "header\nzero\none\n");
+    Path copy = Files.write(LeaseFileSet.withSuffix(file, suffix), List.of(lines.split(" ")));
+    Files.setLastModifiedTime(copy, FileTime.from(READ_AT.plusSeconds(1)));
+
+    assertThat(hasLost()).isTrue();
   }
 
   @Test
