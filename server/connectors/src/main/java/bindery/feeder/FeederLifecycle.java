@@ -228,10 +228,11 @@ public final class FeederLifecycle {
     needsHold = false;
     if (!previous.getCanHold() && previous.getEpoch() != 0) {
       LOG.warn(
-          "event=server_went_back the cluster cannot put the lost leases on hold, and follows the"
-              + " DHCP server (expected nodes newer than 0.9.0, cluster level 10 or higher, and a"
-              + " feeder that has reported the source's recent grants); the leases return when"
-              + " their clients renew");
+          "event=server_went_back the cluster cannot put the lost leases on hold, because a node"
+              + " runs 0.9.0 or older, the cluster level is below 10, or another feeder has"
+              + " reported the source's recent grants; unless an HA partner still has these leases,"
+              + " routers lose them until their clients renew, so make those clients renew; if"
+              + " bindery status shows an older version or level, see docs/upgrade.md");
     }
   }
 
