@@ -60,7 +60,8 @@ groups:
           runbook: docs/monitor.md#binderyvotermissing
       # The leader changed more than 5 times in 15 minutes.
       - alert: BinderyLeaderChanges
-        expr: increase(bindery_raft_leader_changes_total[15m]) > 5
+        # increase() extrapolates, so without round(), 5 changes would exceed 5.
+        expr: round(increase(bindery_raft_leader_changes_total[15m])) > 5
         for: 0s
         labels:
           severity: warning
@@ -121,9 +122,14 @@ groups:
         annotations:
           summary: "the disk of {{ $labels.instance }} is slow, fails writes or is low on space"
           runbook: docs/monitor.md#binderydiskfault
-      # A disk has less than 50 GB free, and will be full within a day at the rate of the last 6 hours.
+      # A disk has less than 50 GB free, and will be full within a day at the rate of the last 6 hours. One step of up to 30 minutes, such as a backup or an import, does not fire it.
       - alert: BinderyDiskFilling
-        expr: predict_linear(bindery_disk_usable_bytes[6h], 86400) < 0 and bindery_disk_usable_bytes < 50e9
+        # The exception needs both: the disk has stopped filling, and one half hour caused two thirds of the loss.
+        expr: >-
+          predict_linear(bindery_disk_usable_bytes[6h], 86400) < 0 and bindery_disk_usable_bytes < 50e9
+          unless (
+          predict_linear(bindery_disk_usable_bytes[30m], 86400) > 0
+          and delta(bindery_disk_usable_bytes[6h]) > 1.5 * min_over_time(delta(bindery_disk_usable_bytes[30m])[6h:5m]))
         for: 1h
         labels:
           severity: warning
@@ -257,7 +263,8 @@ groups:
           runbook: docs/monitor.md#binderysourceincomplete
       # A source has the warning `clock` or `certificate`.
       - alert: BinderySourceWarning
-        expr: max by (job, source, warning) (label_replace(bindery_problem{source!="", can_cost_routes="false", problem!="sweep-held"}, "warning", "$1", "problem", "(.+)"))
+        # sweep-held has its own alert. duplicate-feeder without a risk for routes is an idle spare, which needs none.
+        expr: max by (job, source, warning) (label_replace(bindery_problem{source!="", can_cost_routes="false", problem!~"sweep-held|duplicate-feeder"}, "warning", "$1", "problem", "(.+)"))
         for: 30m
         labels:
           severity: warning
@@ -273,8 +280,9 @@ groups:
         annotations:
           summary: "a DHCP server may have lost leases, which are on hold; run bindery health now, which says whether to stop the server or leave it running"
           runbook: docs/monitor.md#binderysweepheld
-      # A node rejected an update in the last 10 minutes.
+      # A node rejected an update in the last 10 minutes. It fires only if rejects for one reason recur for more than 5 minutes.
       - alert: BinderyFeedRejects
+        # A single reject is the feeder's to report: see "The cluster rejects leases" in docs/troubleshoot.md.
         expr: sum by (job, instance, reason) (rate(bindery_feed_rejects_total[10m])) > 0
         for: 15m
         labels:
@@ -291,19 +299,21 @@ groups:
         annotations:
           summary: "the 99th percentile of feed acknowledgement latency on {{ $labels.instance }} is {{ $value }} s"
           runbook: docs/monitor.md#binderyfeedslow
-      # A node withheld an answer in the last 5 minutes.
+      # A node withheld an answer in the last 5 minutes. It fires only if that recurs for more than 5 minutes, so a short first resync does not fire it.
       - alert: BinderyAnswersWithheld
+        # A burst stays in the range for 5 minutes after its end, so here and in the next rule, "for" exceeds the range.
+        # BinderyRequestorFailing reports a router that gets no answer and stops asking.
         expr: sum by (job, instance, reason) (rate(bindery_leasequery_withheld_total[5m])) > 0
-        for: 5m
+        for: 10m
         labels:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} is withholding empty answers because its data may be incomplete: {{ $labels.reason }}"
           runbook: docs/monitor.md#binderyanswerswithheld
-      # A query ended with QueryTerminated in the last 5 minutes.
+      # A query ended with QueryTerminated in the last 5 minutes. It fires only if that recurs on one node for more than 5 minutes.
       - alert: BinderyAnswersTerminated
         expr: sum by (job, instance) (rate(bindery_leasequery_queries_total{outcome="terminated"}[5m])) > 0
-        for: 5m
+        for: 10m
         labels:
           severity: warning
         annotations:
@@ -320,7 +330,7 @@ groups:
           runbook: docs/monitor.md#binderystalereads
       # In 15 minutes, more than 3 answers stalled, or more than 3 took too long.
       - alert: BinderyStalls
-        expr: increase(bindery_leasequery_stalled_total[15m]) > 3 or increase(bindery_leasequery_over_time_total[15m]) > 3
+        expr: round(increase(bindery_leasequery_stalled_total[15m])) > 3 or round(increase(bindery_leasequery_over_time_total[15m])) > 3
         for: 0s
         labels:
           severity: warning

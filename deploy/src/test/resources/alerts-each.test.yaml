@@ -1,4 +1,4 @@
-# Tests each alert that the other two files do not. Instance a has the problem from the start, and instance b never has it.
+# Tests each alert that alerts.test.yaml and alerts-days.test.yaml do not. Instance a has the problem from the start, and instance b never has it.
 rule_files: [ ../../../etc/prometheus/alerts.yaml ]
 evaluation_interval: 1m
 tests:
@@ -394,11 +394,11 @@ tests:
   - name: BinderyAnswersWithheld
     interval: 1m
     input_series:
-      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="a", reason="silent"}', values: '0+1x10' }
-      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="b", reason="silent"}', values: '5x10' }
+      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="a", reason="silent"}', values: '0+1x11' }
+      - { series: 'bindery_leasequery_withheld_total{job="bindery", instance="b", reason="silent"}', values: '5x11' }
     alert_rule_test:
-      - { eval_time: 4m, alertname: BinderyAnswersWithheld }
-      - eval_time: 10m
+      - { eval_time: 10m, alertname: BinderyAnswersWithheld }
+      - eval_time: 11m
         alertname: BinderyAnswersWithheld
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, reason: silent, severity: warning }
@@ -408,11 +408,11 @@ tests:
   - name: BinderyAnswersTerminated
     interval: 1m
     input_series:
-      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="a", outcome="terminated"}', values: '0+1x10' }
-      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="b", outcome="terminated"}', values: '5x10' }
+      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="a", outcome="terminated"}', values: '0+1x11' }
+      - { series: 'bindery_leasequery_queries_total{job="bindery", instance="b", outcome="terminated"}', values: '5x11' }
     alert_rule_test:
-      - { eval_time: 4m, alertname: BinderyAnswersTerminated }
-      - eval_time: 10m
+      - { eval_time: 10m, alertname: BinderyAnswersTerminated }
+      - eval_time: 11m
         alertname: BinderyAnswersTerminated
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }

@@ -33,7 +33,13 @@ final class AlertRulesIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"alerts.test.yaml", "alerts-days.test.yaml", "alerts-each.test.yaml"})
+  @ValueSource(
+      strings = {
+        "alerts.test.yaml",
+        "alerts-days.test.yaml",
+        "alerts-each.test.yaml",
+        "alerts-healthy.test.yaml"
+      })
   void rules_onFailureSeries_fireExpectedAlerts(String file) throws Exception {
     String series = Path.of("src", "test", "resources", file).toString();
     assertThat(promtool("test", "rules", series)).contains("SUCCESS");
