@@ -370,6 +370,8 @@ public final class KeaReconciler {
             if (isActive && result.isAllNew()) {
               updatedLeases.incrementAndGet();
               unreported.recordNewLease(addressOf(lease), lease.cltt());
+            } else if (isActive && !result.stale().isEmpty()) {
+              unreported.recordKnownLease(lease.cltt());
             }
           });
     } catch (MalformedLeaseException e) {

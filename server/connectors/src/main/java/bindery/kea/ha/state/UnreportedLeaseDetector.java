@@ -15,6 +15,10 @@ import org.slf4j.LoggerFactory;
  * of a pair does not list this connector as a peer. The symptom is a new lease that was granted
  * after the previous reconciliation although there was no gap.
  *
+ * <p>The condition ends after a full interval without such a lease, if updates arrive again. A
+ * standby server sends none, so it also counts if the cluster gets a lease from another feeder. If
+ * that feeder has found the lease only by reconciliation, it reports the condition itself.
+ *
  * <p>The interval is also shortened until Kea has sent its first update. Thread-safe.
  */
 public final class UnreportedLeaseDetector {
@@ -44,6 +48,11 @@ public final class UnreportedLeaseDetector {
   @GuardedBy("this") private @Nullable Long lastReportNanos;
 
   @GuardedBy("this") private @Nullable Long lastDetectedNanos; // null while Kea reports all leases
+
+  // The latest CLT that this feeder's reconciliations have brought to the cluster.
+  @GuardedBy("this") private long newestFoundCltt;
+
+  @GuardedBy("this") private boolean isFedByOtherFeeder; // since the last detection
 
   @GuardedBy("this") private Duration startupInterval = SHORT_INTERVAL;
 
@@ -76,10 +85,16 @@ public final class UnreportedLeaseDetector {
 
   /** Records a lease that the reconciliation found to be new to the cluster. */
   public synchronized void recordNewLease(String address, long cltt) {
+    newestFoundCltt = Math.max(newestFoundCltt, cltt);
     if (cltt > after && cltt <= upTo) {
       count++;
       example = address;
     }
+  }
+
+  /** Records a lease that the cluster already had when the reconciliation sent it. */
+  public synchronized void recordKnownLease(long cltt) {
+    isFedByOtherFeeder |= cltt > after && cltt > newestFoundCltt;
   }
 
   /** Evaluates the findings of a complete reconciliation. */
@@ -89,19 +104,20 @@ public final class UnreportedLeaseDetector {
     if (count > 0) {
       boolean isNew = lastDetectedNanos == null;
       lastDetectedNanos = now;
+      isFedByOtherFeeder = false;
       if (isNew) {
         LOG.warn(
             "event=kea_unreported Kea granted {} since the last reconciliation without sending an"
-                + " update, for example {}; check that every Kea server lists this connector as a"
-                + " peer and that send-lease-updates is not false. Until then, only reconciliation"
-                + " finds new leases, at most every {} s",
+                + " update, for example {}; check that the feeder of every Kea server is running"
+                + " and is listed as a peer, and that send-lease-updates is not false. Until then,"
+                + " only reconciliation finds new leases, at most every {} s",
             Plural.of(count, "lease"),
             example,
             interval().toSeconds());
       }
     } else if (lastDetectedNanos != null
-        && lastReportNanos != null
-        && lastReportNanos - lastDetectedNanos > 0
+        && (isFedByOtherFeeder
+            || (lastReportNanos != null && lastReportNanos - lastDetectedNanos > 0))
         && now - lastDetectedNanos >= configuredInterval.toNanos()) {
       lastDetectedNanos = null;
       LOG.info("event=kea_reported Kea sends updates for all its leases again");

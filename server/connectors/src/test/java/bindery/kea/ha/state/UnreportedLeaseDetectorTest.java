@@ -6,6 +6,8 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the detection of unreported leases and the resulting reconciliation interval. */
 class UnreportedLeaseDetectorTest {
@@ -58,6 +60,22 @@ class UnreportedLeaseDetectorTest {
   void interval_afterFirstUpdate_isConfiguredValue() {
     unreported.recordReport();
     assertThat(unreported.interval()).isEqualTo(HOUR);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3605, true", "3620, false"})
+  void unreported_clusterAlreadyHasLease_isClearedUnlessThisFeederFoundIt(
+      long cltt, boolean stays) {
+    reconcile(0, true, 0);
+    reconcile(3_600, false, 1_000);
+    unreported.recordNewLease("2001:db8::2", BEGIN + 3_605); // granted during that scan
+    unreported.begin(BEGIN + 3_660, false);
+    unreported.recordKnownLease(BEGIN + cltt);
+    unreported.end();
+    assertThat(unreported.hasUnreportedLeases()).isTrue();
+
+    reconcile(7_300, false, 0);
+    assertThat(unreported.hasUnreportedLeases()).isEqualTo(stays);
   }
 
   @Test

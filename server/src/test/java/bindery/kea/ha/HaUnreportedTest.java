@@ -1,0 +1,47 @@
+package bindery.kea.ha;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what ends {@code unreported} at the feeder of a standby, which never gets an update. */
+final class HaUnreportedTest extends SimulatedPairTestBase {
+  private static final int HOUR = 3_600;
+
+  HaUnreportedTest(@TempDir Path directory) {
+    super(directory);
+  }
+
+  @BeforeEach
+  void grantWhileThePrimarysFeederIsStopped() {
+    simulation.feeder(0).kill();
+    bothHold(lease(1, 0));
+    simulation.pass(HOUR);
+    assertThat(hasUnreportedLeases()).isTrue();
+  }
+
+  private boolean hasUnreportedLeases() {
+    return simulation.feeder(1).engine().unreported().hasUnreportedLeases();
+  }
+
+  @Test
+  void updatesReachTheOtherFeeder_endsAfterAnHour() {
+    simulation.startFeeder(0, false);
+    simulation.pass(30);
+    grant(lease(2, 0));
+    simulation.pass(HOUR + 120);
+
+    assertThat(hasUnreportedLeases()).isFalse();
+  }
+
+  @Test
+  void noUpdateReachesAnyFeeder_stays() {
+    bothHold(lease(2, 0));
+    simulation.pass(2 * HOUR);
+
+    assertThat(hasUnreportedLeases()).isTrue();
+  }
+}
