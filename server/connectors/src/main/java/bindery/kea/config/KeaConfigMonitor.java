@@ -188,8 +188,15 @@ public final class KeaConfigMonitor {
     changedFile = Optional.empty();
   }
 
+  // Resolved at each use, because Kea may create the socket after the feeder's start.
+  private Optional<Path> givenSocketPath() {
+    return givenSocket.map(paths::resolveSocket);
+  }
+
   private List<Path> sockets() {
-    return Stream.concat(givenSocket.stream(), paths.controlSocket().stream()).distinct().toList();
+    return Stream.concat(givenSocketPath().stream(), paths.controlSocket().stream())
+        .distinct()
+        .toList();
   }
 
   // Kea creates its socket at each start, so this shows a restart without a command.
@@ -261,7 +268,7 @@ public final class KeaConfigMonitor {
   }
 
   private Optional<IOException> findMismatch(KeaEndpoint kea, KeaConfig running) {
-    if (hasMatchedFile || givenSocket.map(Path::toString).equals(Optional.of(kea.name()))) {
+    if (hasMatchedFile || givenSocketPath().map(Path::toString).equals(Optional.of(kea.name()))) {
       return Optional.empty();
     }
     return fileFingerprint
@@ -338,7 +345,7 @@ public final class KeaConfigMonitor {
   public long loadedMillis() {
     return Math.max(
         filePath.map(paths::loadedMillis).orElse(0L),
-        givenSocket.map(socket -> socket.toFile().lastModified()).orElse(0L));
+        givenSocketPath().map(socket -> socket.toFile().lastModified()).orElse(0L));
   }
 
   /** Returns whether Kea's files or all HA listeners show a start or reload since that time. */

@@ -2,6 +2,7 @@ package bindery.kea.config;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,7 @@ public record KeaPaths(JsonNode global, Map<String, String> environment) {
     List<JsonNode> sockets = new ArrayList<>(List.of(global.path("control-socket")));
     global.path("control-sockets").forEach(sockets::add);
     try {
-      Path directory = Path.of(environment.getOrDefault("KEA_CONTROL_SOCKET_DIR", RUN_DIRECTORY));
+      Path directory = socketDirectory();
       return sockets.stream()
           .filter(
               socket ->
@@ -41,6 +42,20 @@ public record KeaPaths(JsonNode global, Map<String, String> environment) {
     } catch (InvalidPathException e) {
       return Optional.empty(); // Kea cannot open that socket either
     }
+  }
+
+  /**
+   * Returns the socket that the operator has named. Like Kea's {@code socket-name}, a bare name is
+   * in Kea's directory for sockets, unless the working directory has such a file.
+   */
+  Path resolveSocket(Path given) {
+    return given.getParent() == null && !Files.exists(given)
+        ? socketDirectory().resolve(given)
+        : given;
+  }
+
+  private Path socketDirectory() {
+    return Path.of(environment.getOrDefault("KEA_CONTROL_SOCKET_DIR", RUN_DIRECTORY));
   }
 
   /**

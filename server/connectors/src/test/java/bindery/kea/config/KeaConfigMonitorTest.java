@@ -420,4 +420,22 @@ final class KeaConfigMonitorTest {
     assertThat(links.links()).hasSize(1);
     assertThat(links.problems()).singleElement().asString().contains("too large");
   }
+
+  @Test
+  void givenSocket_bareNameAsInKeasFile_isFoundInKeasDirectory() throws InterruptedException {
+    KeaConfigState state = monitor(Optional.of(Path.of("socket"))).poll();
+
+    assertThat(state.problems()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"missing, true", "./socket, false", "pom.xml, false"})
+  void givenSocket_otherRelativePath_namesTheFileThatWasTried(String path, boolean isInKeas)
+      throws InterruptedException {
+    // Tests run in a directory that has a pom.xml.
+    KeaConfigState state = monitor(Optional.of(Path.of(path))).poll();
+
+    assertThat(state.problems().get(KeaRequirement.CONTROL_SOCKET))
+        .startsWith((isInKeas ? directory.resolve(path) : path) + ": ");
+  }
 }
