@@ -128,7 +128,9 @@ final class InstallRun {
     kea.runChecked(
         "systemctl disable --now bindery-kea-ha@kea1 && systemctl stop kea-dhcp6-server");
     admin("bindery source remove kea1 --server n1", "alice");
-    await().atMost(TIMEOUT).until(() -> query(machines.get("n1")).contains("0 bindings"));
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> query(machines.get("n1")).contains("no bindings have been received"));
     admin("bindery link delete kea1/1 --server n1", "alice");
   }
 

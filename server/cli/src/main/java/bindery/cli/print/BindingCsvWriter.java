@@ -1,6 +1,7 @@
 package bindery.cli.print;
 
 import bindery.argument.OptionNames;
+import bindery.command.ExitCode;
 import bindery.model.DhcpTime;
 import bindery.model.OptionCode;
 import bindery.wire.ClientData;
@@ -100,7 +101,7 @@ public final class BindingCsvWriter extends BindingWriter {
   }
 
   @Override
-  void writeTrailer() {
+  void writeTrailer(ExitCode exitCode) {
     writeHeader();
   }
 

@@ -1,5 +1,6 @@
 package bindery.cli.print;
 
+import bindery.command.ExitCode;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import java.io.BufferedWriter;
@@ -67,16 +68,17 @@ public abstract class BindingWriter implements AutoCloseable {
 
   void writePending() {}
 
-  void writeTrailer() {}
+  /** Writes what follows the last binding, given the exit code of the queries. */
+  void writeTrailer(ExitCode exitCode) {}
 
   public final void flush() {
     out.flush();
   }
 
-  /** Completes the output after the last query. */
-  public final void finish() {
+  /** Completes the output after the last query, given the exit code of the queries. */
+  public final void finish(ExitCode exitCode) {
     writePending();
-    writeTrailer();
+    writeTrailer(exitCode);
     out.flush();
   }
 

@@ -1,9 +1,14 @@
 package bindery.cli.print;
 
+import bindery.command.ExitCode;
 import bindery.wire.ClientData;
 import java.io.PrintWriter;
 
-/** Writes only the numbers of bindings, addresses and prefixes, for {@code query --count}. */
+/**
+ * Writes only the numbers of bindings, addresses and prefixes, for {@code query --count}. Writes
+ * nothing if a query failed, because a script in a pipe would take a partial count for the real
+ * one.
+ */
 public final class CountWriter extends BindingWriter {
   private final QueryFormat format;
   private final QueryTotals totals;
@@ -25,7 +30,10 @@ public final class CountWriter extends BindingWriter {
   }
 
   @Override
-  void writeTrailer() {
+  void writeTrailer(ExitCode exitCode) {
+    if (exitCode != ExitCode.OK && exitCode != ExitCode.NOTHING_FOUND) {
+      return;
+    }
     QueryTotals.Counts counts = totals.counts();
     String template =
         switch (format) {

@@ -188,8 +188,13 @@ public final class QueryTotals {
     return outcomes.values().stream().mapToLong(Long::longValue).sum();
   }
 
-  public synchronized boolean anyServerReached() {
-    return !servers.isEmpty();
+  /**
+   * Returns true if a binding arrived or a query was answered. Otherwise the {@link #summary} would
+   * report zero bindings although their number is unknown.
+   */
+  public synchronized boolean hasResult() {
+    return counts.bindings() > 0
+        || outcomeCount(Outcome.COMPLETE) + outcomeCount(Outcome.NOTHING_FOUND) > 0;
   }
 
   @GuardedBy("this") private long outcomeCount(Outcome outcome) {

@@ -49,13 +49,13 @@ final class FailoverQueryRunner {
   }
 
   private void finish(BindingWriter writer, Optional<PcapWriter> capture, long startNanos) {
-    writer.finish();
+    writer.finish(totals.exitCode());
     capture.ifPresent(PcapWriter::close);
     printTotals(startNanos);
   }
 
   private void printTotals(long startNanos) {
-    if (totals.anyServerReached()) {
+    if (totals.hasResult()) {
       plan.err().println(totals.summary(System.nanoTime() - startNanos));
     }
   }

@@ -133,7 +133,7 @@ final class MultiServerQueryRunner {
       }
       capture.ifPresent(PcapWriter::close);
       for (int i = 0; i < answers.size(); i++) {
-        if (totals.get(i).anyServerReached()) {
+        if (totals.get(i).hasResult()) {
           plan.err().println(totals.get(i).summary(System.nanoTime() - startNanos));
         }
         for (String error : totals.get(i).errors()) {
@@ -205,6 +205,7 @@ final class MultiServerQueryRunner {
     Map<Integer, LeaseQuery> byTransactionId = new HashMap<>();
     queries.forEach(query -> byTransactionId.put(query.transactionId(), query));
     String omission;
+    ExitCode exitCode;
     try (BindingWriter writer = plan.newWriter(merged, true)) {
       long conflicts =
           MergedBindings.merge(
@@ -220,24 +221,32 @@ final class MultiServerQueryRunner {
                         query, origin.baseTime(), plan.servers().get(origin.server()).toString()),
                     data);
               });
-      writer.finish();
+      exitCode = exitCode(merged.counts().bindings() > 0);
+      writer.finish(exitCode);
       omission = writer.omissionMessage();
-      QueryTotals.Counts counts = merged.counts();
-      plan.err()
-          .println(
-              "merged: "
-                  + Plural.of(counts.bindings(), "binding")
-                  + ", "
-                  + Plural.of(counts.leases(), "lease")
-                  + "; the servers report different clients for "
-                  + Plural.of(conflicts, "lease"));
+      if (totals.stream().anyMatch(QueryTotals::hasResult)) {
+        printMergeSummary(merged.counts(), conflicts);
+      }
     }
-    ExitCode exitCode = exitCode(merged.counts().bindings() > 0);
+    if (exitCode == ExitCode.NOTHING_FOUND) {
+      plan.err().println("nothing found");
+    }
     if (!omission.isEmpty()) {
       plan.err().println("Error: " + omission);
       return exitCode == ExitCode.OK ? ExitCode.INCOMPLETE : exitCode;
     }
     return exitCode;
+  }
+
+  private void printMergeSummary(QueryTotals.Counts counts, long conflicts) {
+    plan.err()
+        .println(
+            "merged: "
+                + Plural.of(counts.bindings(), "binding")
+                + ", "
+                + Plural.of(counts.leases(), "lease")
+                + "; the servers report different clients for "
+                + Plural.of(conflicts, "lease"));
   }
 
   /** The merge is complete if each server answered all queries whose link and type it knows. */
@@ -247,9 +256,6 @@ final class MultiServerQueryRunner {
       totals.forEach(serverTotals -> unknownToAll.and(serverTotals.unknownQueries()));
       if (!unknownToAll.isEmpty()) {
         return ExitCode.REFUSED;
-      }
-      if (!isFound) {
-        plan.err().println("nothing found");
       }
       return isFound ? ExitCode.OK : ExitCode.NOTHING_FOUND;
     }

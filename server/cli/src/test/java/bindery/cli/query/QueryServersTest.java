@@ -312,7 +312,7 @@ final class QueryServersTest {
   }
 
   @Test
-  void count_everyAttemptInterrupted_countsLastAttempt() throws IOException {
+  void count_everyAttemptInterrupted_reportsLastAttemptOnlyInSummary() throws IOException {
     try (StubLeasequeryServer server =
         StubLeasequeryServer.start(
             1,
@@ -324,12 +324,55 @@ final class QueryServersTest {
       CommandRun all = query("", with(base, "--count", "--all"));
 
       assertThat(first.exit()).isEqualTo(6);
-      assertThat(first.lines()).contains("bindings 1");
+      assertThat(first.out()).isEmpty();
       assertThat(first.err()).contains("1 binding, 1 lease");
       assertThat(all.exit()).isEqualTo(6);
-      assertThat(all.lines()).contains("bindings 1");
+      assertThat(all.out()).isEmpty();
       assertThat(all.err()).contains("1 binding, 1 lease");
       assertThat(server.receivedQueries()).hasSize(4);
+    }
+  }
+
+  @Test
+  void count_unreachableOrRefused_printsNoTotalsInAnyFormat() throws IOException {
+    try (StubLeasequeryServer refusing = StubLeasequeryServer.start(query -> status(query, 10))) {
+      Map<String, Integer> exitCodes =
+          Map.of(FeedJsonCommandTest.closedPort(), 7, refusing.address(), 5);
+      exitCodes.forEach(
+          (server, exitCode) -> {
+            String[] base = {
+              "query", "client", CLIENT_A, "--count", "--attempts", "1", "--server", server
+            };
+            for (String option : List.of("-otable", "-ojson", "-ocsv", "--all")) {
+              CommandRun run = query("", with(base, option));
+
+              assertThat(run.exit()).as(run.err()).isEqualTo(exitCode);
+              assertThat(run.out()).as(option).isEmpty();
+              assertThat(run.err()).as(option).contains("Error: ").doesNotContain("0 bindings");
+            }
+          });
+    }
+  }
+
+  @Test
+  void countOfAll_printsCountOnlyIfEveryServerAnswers() throws IOException {
+    try (StubLeasequeryServer server =
+            StubLeasequeryServer.start(answerWith(binding(CLIENT_A, 5, "2001:db8::1", 100)));
+        StubLeasequeryServer empty = StubLeasequeryServer.start(query -> List.of(reply(query)))) {
+      String[] base = {"query", "client", CLIENT_A, "--count", "--all", "--attempts", "1"};
+      String closed = FeedJsonCommandTest.closedPort();
+      CommandRun partial = query("", with(base, "--server", server.address() + "," + closed));
+      CommandRun whole =
+          query("", with(base, "--server", server.address() + "," + empty.address()));
+      CommandRun nothing = query("", with(base, "--server", empty.address()));
+
+      assertThat(partial.exit()).isEqualTo(6);
+      assertThat(partial.out()).isEmpty();
+      assertThat(partial.err()).contains("merged: 1 binding");
+      assertThat(whole.exit()).isZero();
+      assertThat(whole.lines()).contains("bindings 1");
+      assertThat(nothing.exit()).isEqualTo(4);
+      assertThat(nothing.lines()).contains("bindings 0");
     }
   }
 
