@@ -41,12 +41,22 @@ public final class DevPorts {
     return siblingPort(port, LEASEQUERY).orElse("leasequery.listen, usually port 547");
   }
 
+  /** Returns true if this is a node's leasequery port with the default base port. */
+  public static boolean isLeasequery(int port) {
+    return isDevPort(port) && offset(port) == LEASEQUERY;
+  }
+
   private static Optional<String> siblingPort(int port, int role) {
-    int distance = port - BASE;
-    int offset = distance % STRIDE;
-    boolean isDevPort = offset >= LEASEQUERY && offset <= HTTP && distance < NODES_MAX * STRIDE;
-    return isDevPort
-        ? Optional.of("port " + (port - offset + role) + " of the same host")
+    return isDevPort(port)
+        ? Optional.of("port " + (port - offset(port) + role) + " of the same host")
         : Optional.empty();
+  }
+
+  private static boolean isDevPort(int port) {
+    return offset(port) >= LEASEQUERY && offset(port) <= HTTP && port < BASE + NODES_MAX * STRIDE;
+  }
+
+  private static int offset(int port) {
+    return (port - BASE) % STRIDE;
   }
 }

@@ -42,7 +42,7 @@ public final class ApiArguments {
 
   /** Returns a failover list of all given servers. The caller closes it. */
   public ServerList servers() {
-    return new ServerList(servers, security(), new WrongPortDiagnoser(), timeout);
+    return serverList(servers, security());
   }
 
   /** Like {@link #servers}, but an expired or not yet valid certificate is only a warning. */
@@ -54,11 +54,11 @@ public final class ApiArguments {
   /** Returns a separate list for each server, in the order given. The caller closes them. */
   public List<ServerList> individualServers() {
     ApiSecurity security = security();
-    return servers.stream()
-        .map(
-            address ->
-                new ServerList(List.of(address), security, new WrongPortDiagnoser(), timeout))
-        .toList();
+    return servers.stream().map(address -> serverList(List.of(address), security)).toList();
+  }
+
+  private ServerList serverList(List<HostPort> addresses, @Nullable ApiSecurity security) {
+    return new ServerList(addresses, security, new WrongPortDiagnoser(security != null), timeout);
   }
 
   private @Nullable ApiSecurity security() {

@@ -22,6 +22,9 @@ import java.util.Optional;
  *
  * <p>A leasequery server reads the first bytes of a gRPC call as a message size and then waits
  * silently. So this class probes it with a leasequery for a nonexistent client.
+ *
+ * <p>A slow API is just as silent, and if it uses TLS, it logs the probe as a client without TLS.
+ * So a command that uses TLS probes only the usual leasequery ports.
  */
 final class WrongPortDiagnoser implements ServerList.Diagnoser {
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(1);
@@ -30,10 +33,21 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
   // An all-zero DUID-UUID (RFC 8415 11.5).
   private static final Duid PROBE_DUID = new Duid(Bytes.parseHex("0004" + "00".repeat(16)));
 
+  private final boolean usesTls;
+
+  WrongPortDiagnoser(boolean usesTls) {
+    this.usesTls = usesTls;
+  }
+
+  boolean mayProbe(int port) {
+    return usesTls
+        ? port == LeasequeryClient.PORT || DevPorts.isLeasequery(port)
+        : port != NodeApi.PORT;
+  }
+
   @Override
   public Optional<String> diagnoseSilent(HostPort server) {
-    if (server.port() == NodeApi.PORT) {
-      // probably a slow node, which would treat the probe as an intrusion
+    if (!mayProbe(server.port())) {
       return Optional.empty();
     }
     ClientOptions options =

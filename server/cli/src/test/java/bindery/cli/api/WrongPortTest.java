@@ -20,11 +20,15 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the errors for a command that is pointed at the port of another service. */
 final class WrongPortTest {
@@ -83,6 +87,34 @@ final class WrongPortTest {
 
       assertThat(run.exit()).as(run.err()).isZero();
     }
+  }
+
+  // A node with TLS would log the probe as a client without TLS.
+  @ParameterizedTest
+  @ValueSource(strings = {"health", "feed json -"})
+  void commandWithCertificate_atSilentPort_sendsNoProbe(String command, @TempDir Path pki)
+      throws IOException {
+    for (String cert : List.of("ca --cluster c", "client a --role operator")) {
+      assertThat(CommandRun.of(("cert " + cert + " --dir " + pki).split(" ")).exit()).isZero();
+    }
+    try (StubLeasequeryServer silent = StubLeasequeryServer.start(query -> List.of())) {
+      String line =
+          "%s --timeout 2s --server %s --ca %3$s/ca.crt --cert %3$s/a.crt --key %3$s/a.key"
+              .formatted(command, silent.address(), pki);
+
+      CommandRun run = CommandRun.with(java.util.Map.of(), PUT, line.split(" "));
+
+      assertThat(silent.connectionCount()).as(run.err()).isPositive();
+      assertThat(silent.receivedQueries()).isEmpty();
+    }
+  }
+
+  @Test
+  void mayProbe_withTls_onlyUsualLeasequeryPorts() {
+    WrongPortDiagnoser diagnoser = new WrongPortDiagnoser(/* usesTls= */ true);
+
+    assertThat(List.of(547, 15_471, 15_491)).allMatch(diagnoser::mayProbe);
+    assertThat(List.of(5_470, 5_471, 5_473, 15_461, 15_472, 15_561)).noneMatch(diagnoser::mayProbe);
   }
 
   @Test
@@ -144,7 +176,7 @@ final class WrongPortTest {
   // The default ports may be in use on the test machine, so do not connect to them.
   @Test
   void defaultServer_unreachable_suggestsOptionAndDevPort() {
-    WrongPortDiagnoser diagnoser = new WrongPortDiagnoser();
+    WrongPortDiagnoser diagnoser = new WrongPortDiagnoser(/* usesTls= */ false);
 
     assertThat(diagnoser.unreachableHint(new HostPort("127.0.0.1", NodeApi.PORT)))
         .contains("--server HOST:PORT", "bindery dev", "--server 127.0.0.1:15472");
