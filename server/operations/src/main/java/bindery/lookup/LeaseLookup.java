@@ -150,7 +150,8 @@ public final class LeaseLookup implements AutoCloseable {
       summary.addRelayDataWarnings(
           Plural.of(lacking, "live lease lacks", "live leases lack")
               + " relay data, which a search by line or relay needs, so the subscriber may be"
-              + " online; search by address, DUID, MAC address or host name");
+              + " online; search by "
+              + search.otherIdentifiers());
     }
   }
 

@@ -84,6 +84,24 @@ final class LeaseSearch {
         && matched.stream().allMatch(SearchKey::needsRelayData);
   }
 
+  /**
+   * Lists the identifiers that find a lease without relay data, for advice. Omits what the user has
+   * most likely just typed, which is the first interpretation of the value.
+   */
+  String otherIdentifiers() {
+    SearchKey typed = keys.get(0);
+    if (typed instanceof SearchKey.ByHardwareAddress) {
+      return "address, DUID or host name";
+    } else if (typed instanceof SearchKey.ByClient) {
+      return "address, MAC address or host name";
+    } else if (typed instanceof SearchKey.ByHostname) {
+      return "address, DUID or MAC address";
+    } else if (typed instanceof PartialValue) {
+      return "address or DUID";
+    }
+    return "address, DUID, MAC address or host name";
+  }
+
   /** Returns true if a {@link #visit} found a lease that is live at that second since 2000. */
   boolean hasFoundLiveLease(long now) {
     return lastValidEnd > now;

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests what lookups say about leases without relay data: their warnings and their next hop. */
@@ -100,6 +101,26 @@ final class MissingRelayDataTest {
     assertThat(summary.getWarningsList()).isEmpty();
     assertThat(summary.getRelayDataWarningsList()).hasSize(1);
     assertThat(history(request().setAny("port-7"), START + 5).getVacantList()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          ANY          | 02:00:5e:99:99:99    | address, DUID or host name
+          ANY          | 0003000102005e999999 | address, MAC address or host name
+          ANY          | pc7                  | address, DUID or MAC address
+          MATCH        | 99:99                | address or DUID
+          INTERFACE_ID | 02:00:5e:99:99:99    | address, DUID, MAC address or host name
+          RELAY        | 0003000102005e999999 | address, DUID, MAC address or host name
+          """)
+  void warning_advisesOnlyOtherSearches(SearchField field, String text, String advice) {
+    fixture.store.feed(grant(ALICE, ADDRESS));
+    FindLeasesRequest.Builder search = request();
+    field.set(search, text);
+
+    assertThat(warnings(search)).singleElement().asString().endsWith("; search by " + advice);
   }
 
   @Test
