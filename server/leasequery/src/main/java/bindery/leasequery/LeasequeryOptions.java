@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Holds the configuration of the leasequery server.
@@ -58,6 +59,16 @@ public record LeasequeryOptions(
       LeasequeryLimits.checkRange("sensitive option code", code, 0, 65_535);
       QueryScope.checkHidden(code);
     }
+  }
+
+  /** Returns true if any port listens on an address other than loopback. */
+  boolean listensBeyondLoopback() {
+    return Stream.of(
+            listen.stream(),
+            udp.map(UdpOptions::listen).stream(),
+            tls.map(LeasequeryTlsOptions::listen).stream())
+        .flatMap(addresses -> addresses)
+        .anyMatch(address -> !address.getAddress().isLoopbackAddress());
   }
 
   /** Returns the most memory, in bytes, that all answers together can use. */

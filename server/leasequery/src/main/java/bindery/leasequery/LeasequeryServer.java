@@ -253,7 +253,7 @@ public final class LeasequeryServer implements AutoCloseable {
             changes,
             onStoreFailure,
             connectionNanos);
-    server.warnIfLoopbackOnly();
+    server.warnIfRequestorsAreMissing();
     server.scheduleRefresh();
     var unused = replayed.thenRun(() -> server.onScanThread(server::checkReadiness));
     return server;
@@ -387,7 +387,7 @@ public final class LeasequeryServer implements AutoCloseable {
         "event=requestors_changed entries={} reloaded leasequery.requestors, which now has"
             + " this many entries",
         rules.size());
-    warnIfLoopbackOnly();
+    warnIfRequestorsAreMissing();
   }
 
   /** Replaces the list of proxies, and closes the connections of those that were removed. */
@@ -406,12 +406,16 @@ public final class LeasequeryServer implements AutoCloseable {
         prefixes.size());
   }
 
-  public boolean isLoopbackOnly() {
-    return admission.isLoopbackOnly();
+  /**
+   * Returns true if other hosts can reach this server, directly or through a proxy, but the access
+   * list is empty and so refuses them all.
+   */
+  public boolean lacksRequestors() {
+    return admission.isLoopbackOnly() && (options.listensBeyondLoopback() || !proxies.isEmpty());
   }
 
-  private void warnIfLoopbackOnly() {
-    if (admission.isLoopbackOnly()) {
+  private void warnIfRequestorsAreMissing() {
+    if (lacksRequestors()) {
       LOG.warn(
           "event=requestors_loopback_only no requestors are configured, so only this host may send"
               + " queries; add the addresses of the relays to leasequery.requestors");

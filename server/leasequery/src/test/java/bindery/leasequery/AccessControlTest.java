@@ -12,6 +12,7 @@ import bindery.leasequery.RawRequestor.Message;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
+import bindery.leasequery.udp.UdpOptions;
 import bindery.model.Duid;
 import bindery.query.QueryScope;
 import bindery.query.QueryStoreFixture;
@@ -20,6 +21,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -105,6 +107,19 @@ final class AccessControlTest {
         .flatMap(m -> m.clientOptions(5).stream())
         .map(lease -> lease.substring(0, 32))
         .toList();
+  }
+
+  @Test
+  void listensBeyondLoopback_anyPortOnAnotherAddress_isTrue() throws IOException {
+    fixture.start();
+    InetSocketAddress loopback = new InetSocketAddress("::1", 547);
+    InetSocketAddress network = new InetSocketAddress("2001:db8::547", 547);
+
+    assertThat(fixture.options(loopback).listensBeyondLoopback()).isFalse();
+    assertThat(fixture.options(network).listensBeyondLoopback()).isTrue();
+    assertThat(fixture.options(new InetSocketAddress("::", 547)).listensBeyondLoopback()).isTrue();
+    fixture.udp = Optional.of(new UdpOptions(network, false, 1, 1, 1));
+    assertThat(fixture.options(loopback).listensBeyondLoopback()).isTrue();
   }
 
   @Test

@@ -367,7 +367,7 @@ public final class Node implements AutoCloseable {
   private List<String> warnings() {
     List<String> warnings = new ArrayList<>(config.warnings());
     LeasequeryServer server = leasequeryServer;
-    if (server != null && server.isLoopbackOnly()) {
+    if (server != null && server.lacksRequestors()) {
       warnings.add(
           "leasequery.requestors is empty, so only this host can send queries; add the addresses of"
               + " your relays to it");

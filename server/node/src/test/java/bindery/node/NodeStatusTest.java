@@ -30,8 +30,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests that a running node reports the cluster's state, the progress of a first sync, and stopped
- * sources.
+ * Tests that a running node reports the cluster's state, its warnings, the progress of a first
+ * sync, and stopped sources.
  */
 final class NodeStatusTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -83,6 +83,26 @@ final class NodeStatusTest {
                 feed.flush();
                 return node.response("/queryz?quorum").statusCode() == 200;
               });
+    }
+  }
+
+  @Test
+  void status_noRequestorsAndOnlyLoopbackPorts_hasNoWarning(@TempDir Path directory)
+      throws Exception {
+    assertThat(warnings(directory, Map.of())).noneMatch(text -> text.contains("requestors"));
+  }
+
+  @Test
+  void status_noRequestorsBehindAProxy_warns(@TempDir Path directory) throws Exception {
+    assertThat(warnings(directory, Map.of("leasequery.proxies", "127.0.0.9")))
+        .anyMatch(text -> text.startsWith("leasequery.requestors is empty"));
+  }
+
+  private static List<String> warnings(Path directory, Map<String, String> options)
+      throws Exception {
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory, options);
+        ServerList api = new ServerList(List.of(HostPort.parse(node.apiAddress())), null)) {
+      return new AdminClient(api, TIMEOUT).status().getWarningsList();
     }
   }
 
