@@ -343,7 +343,7 @@ final class MonitoringIT {
         .contains("node n2: cannot commit to the Raft log: ")
         .contains("no connection", ", can cost routes]");
     tab.awaitText(
-        "#state", "Cluster unavailable", "Not ready", "Unknown", "systemctl status bindery");
+        "#state", "Cluster unavailable", "Not ready", "Unknown", "check the process and the log");
     tab.awaitText("#sources", "unknown");
     assertThat(tab.text("#sources")).doesNotContain("ago");
     tab.awaitText("#members", "1 of 3 voters reachable, 2 required");

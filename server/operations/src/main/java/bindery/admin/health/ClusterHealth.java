@@ -2,6 +2,8 @@ package bindery.admin.health;
 
 import bindery.base.Plural;
 import bindery.base.Quorum;
+import bindery.model.HostPort;
+import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
@@ -10,6 +12,7 @@ import bindery.v1.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
 
 /**
  * Describes the state of the whole cluster as one node sees it. Every member exchanges heartbeats
@@ -92,16 +95,22 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
   }
 
   private static String advice(List<MemberStatus> members) {
-    List<String> down =
+    List<Member> down =
         members.stream()
             .filter(member -> !ReplicaHealthChecks.isRecentlySeen(member))
-            .map(member -> member.member().name())
+            .map(MemberStatus::member)
             .toList();
-    return down.isEmpty()
-        ? ""
+    if (down.isEmpty()) {
+      return "";
+    }
+    String names = down.stream().map(Member::name).collect(Collectors.joining(" and "));
+    // Members on loopback share a host, as in bindery dev, so they have no service of their own and
+    // no network between them.
+    return down.stream().allMatch(member -> HostPort.parse(member.address()).isLoopback())
+        ? "; check the process and the log of " + names
         : "; on "
-            + String.join(" and ", down)
-            + ", run systemctl status bindery and check the network";
+            + names
+            + ", check the service (systemctl status bindery) or container, and the network";
   }
 
   private static String problem(ReplicaStatus status, MemberStatus member) {

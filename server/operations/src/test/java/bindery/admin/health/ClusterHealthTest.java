@@ -26,22 +26,23 @@ final class ClusterHealthTest {
              | starting                        | UNAVAILABLE | 0 | there is no leader, with 1 of 1 voter reachable (1 needed); n1 is starting
           n2 | ready ready ready               | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
           n2 | ready old old                   | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
-          n2 | ready ready dead                | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
-          n2 | ready ready unseen              | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
+          n2 | ready ready dead                | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
+          n2 | ready ready unseen              | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
           n1 | ready ready lagging             | DEGRADED    | 0 | n3 is not ready (failed: apply-lag); 2 of 3 voters ready; one more failure stops the cluster
-          n1 | ready lagging dead              | DEGRADED    | 0 | n2 is not ready (failed: apply-lag); n3 is unreachable; 1 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
+          n1 | ready lagging dead              | DEGRADED    | 0 | n2 is not ready (failed: apply-lag); n3 is unreachable; 1 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
              | starting ready ready            | DEGRADED    | 0 | n1 is starting; 2 of 3 voters ready; one more failure stops the cluster
-             | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, run systemctl status bindery and check the network
+             | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, check the service (systemctl status bindery) or container, and the network
              | ready late late                 | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed)
              | leaderless old old              | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum)
              | waiting waiting waiting         | UNAVAILABLE | 0 | there is no leader, with 0 of 3 voters able to vote (2 needed); n1 has no data, and waits to join; n2 has no data, and waits to join; n3 has no data, and waits to join
           n1 | ready ready waiting             | DEGRADED    | 0 | n3 has no data, and waits to join; 2 of 3 voters ready; one more failure stops the cluster
-          n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, run systemctl status bindery and check the network
+          n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, check the service (systemctl status bindery) or container, and the network
           n1 | ready ready ready ready ready   | HEALTHY     | 2 | 5 of 5 voters ready; the cluster tolerates 2 failures
-          n1 | ready ready ready ready dead    | DEGRADED    | 1 | n5 is unreachable; 4 of 5 voters ready; the cluster tolerates 1 more failure; on n5, run systemctl status bindery and check the network
-          n1 | ready ready ready dead dead     | DEGRADED    | 0 | n4 is unreachable; n5 is unreachable; 3 of 5 voters ready; one more failure stops the cluster; on n4 and n5, run systemctl status bindery and check the network
-          n1 | ready ready ready learner-dead  | DEGRADED    | 1 | learner n4 is unreachable; 3 of 3 voters ready; the cluster tolerates 1 failure; on n4, run systemctl status bindery and check the network
-          n1 | ready ready dead learner-ready  | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, run systemctl status bindery and check the network
+          n1 | ready ready ready ready dead    | DEGRADED    | 1 | n5 is unreachable; 4 of 5 voters ready; the cluster tolerates 1 more failure; on n5, check the service (systemctl status bindery) or container, and the network
+          n1 | ready ready ready dead dead     | DEGRADED    | 0 | n4 is unreachable; n5 is unreachable; 3 of 5 voters ready; one more failure stops the cluster; on n4 and n5, check the service (systemctl status bindery) or container, and the network
+          n1 | ready ready ready learner-dead  | DEGRADED    | 1 | learner n4 is unreachable; 3 of 3 voters ready; the cluster tolerates 1 failure; on n4, check the service (systemctl status bindery) or container, and the network
+          n1 | ready ready dead learner-ready  | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
+          n1 | ready ready local-dead          | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; check the process and the log of n3
           n2 | learner-ready ready ready ready | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
           """)
   void of_members_givesStateAndReason(
@@ -73,7 +74,8 @@ final class ClusterHealthTest {
   }
 
   private static MemberStatus member(int number, String description) {
-    String condition = description.replace("learner-", "");
+    String condition = description.replace("learner-", "").replace("local-", "");
+    String host = description.startsWith("local-") ? "127.0.0.1" : "10.0.0." + number;
     long lastSeenMillis =
         switch (condition) {
           case "dead" -> 10_001;
@@ -93,7 +95,7 @@ final class ClusterHealthTest {
           default -> Optional.of(NodeReport.newBuilder().setReady(true).build());
         };
     return new MemberStatus(
-        new Member("n" + number, "10.0.0." + number + ":5471", description.startsWith("learner-")),
+        new Member("n" + number, host + ":5471", description.startsWith("learner-")),
         0,
         100,
         lastSeenMillis,
