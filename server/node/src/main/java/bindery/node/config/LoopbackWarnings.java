@@ -41,11 +41,14 @@ public final class LoopbackWarnings {
    * only the configuration check reports them.
    */
   public static List<String> of(NodeConfig config) {
-    boolean isSingleHost =
+    long hosts =
         config.identity().members().stream()
-            .allMatch(member -> HostPort.parse(member.address()).isLoopback());
+            .map(member -> HostPort.parse(member.address()))
+            .map(address -> address.isLoopback() ? "localhost" : address.host())
+            .distinct()
+            .count();
     List<String> warnings = new ArrayList<>();
-    if (isSingleHost) {
+    if (hosts <= 1) {
       return warnings;
     }
     if (isLoopback(config.get(NodeSettings.API_LISTEN))) {
