@@ -12,8 +12,30 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how {@code bindery dev} supervises a node. {@link QuickstartIT} runs it with three. */
+/** Tests how {@code bindery dev} starts and supervises its nodes. */
 final class DevCommandIT {
+  @Test
+  void dev_suggestedStatusCommand_reportsNoProblem(@TempDir Path directory) throws Exception {
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    RestartableProcess dev =
+        program.start(
+            directory.resolve("dev.log"),
+            Map.of(),
+            "dev",
+            "--dir=" + directory,
+            "--base-port=" + Ports.freeBase());
+    try {
+      dev.awaitLog("Stop: Ctrl-C");
+      String suggested = dev.log().replaceFirst("(?s).*Try: bindery ([^\n]*).*", "$1");
+
+      assertThat(program.runSuccessfully(suggested.split(" ")).err())
+          .doesNotContain("degraded", "Warning");
+      assertThat(directory.resolve("n1/log")).content().doesNotContain("requestors_loopback_only");
+    } finally {
+      dev.stop();
+    }
+  }
+
   @Test
   void dev_passesEnvironmentToNodeAndReportsItsExit(@TempDir Path directory) throws Exception {
     PackagedProgram program = PackagedProgram.unpack(directory);

@@ -13,12 +13,14 @@ import java.net.URI;
 import java.net.URL;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
@@ -35,6 +37,8 @@ import java.util.stream.IntStream;
  */
 final class DevCluster implements AutoCloseable {
   private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration HEALTHY_TIMEOUT = Duration.ofSeconds(15);
+  private static final String HEALTHY_METRIC = "bindery_cluster_state{state=\"healthy\"} 1";
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final long READY_POLL_MILLIS = 200;
   private static final int PROBE_TIMEOUT_MILLIS = 2_000;
@@ -205,7 +209,7 @@ final class DevCluster implements AutoCloseable {
     for (int node = 1; node <= layout.nodes(); node++) {
       boolean ready = false;
       while (!ready && processes.get(node - 1).isAlive() && System.nanoTime() - deadline < 0) {
-        ready = isReady(node) && processes.get(node - 1).isAlive();
+        ready = fetch(node, "/readyz").isPresent() && processes.get(node - 1).isAlive();
         if (!ready) {
           Thread.sleep(READY_POLL_MILLIS);
         }
@@ -220,6 +224,7 @@ final class DevCluster implements AutoCloseable {
           layout.logFile(node));
       err.flush();
     }
+    awaitHealthy();
     StringBuilder servers = new StringBuilder();
     for (int node = 1; node <= layout.nodes(); node++) {
       servers.append(" --server ").append(layout.api(node));
@@ -229,20 +234,37 @@ final class DevCluster implements AutoCloseable {
     err.flush();
   }
 
-  // HttpClient would initialize TLS first, taking CPU time from the starting nodes.
-  private boolean isReady(int node) {
+  // A node learns that the others are ready only from their next heartbeats. Until then, the
+  // suggested bindery status would report a degraded cluster.
+  private void awaitHealthy() throws InterruptedException {
+    long deadline = System.nanoTime() + HEALTHY_TIMEOUT.toNanos();
+    for (int node = 1; node <= layout.nodes(); node++) {
+      while (processes.stream().allMatch(Process::isAlive)
+          && System.nanoTime() - deadline < 0
+          && !fetch(node, "/metrics").orElse("").contains(HEALTHY_METRIC)) {
+        Thread.sleep(READY_POLL_MILLIS);
+      }
+    }
+  }
+
+  /** Returns a page of the node's HTTP port; empty unless the status is 200. */
+  private Optional<String> fetch(int node, String path) {
+    // HttpClient would initialize TLS first, taking CPU time from the starting nodes.
     try {
-      URL url = URI.create("http://" + layout.http(node) + "/readyz").toURL();
+      URL url = URI.create("http://" + layout.http(node) + path).toURL();
       HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
       connection.setConnectTimeout(PROBE_TIMEOUT_MILLIS);
       connection.setReadTimeout(PROBE_TIMEOUT_MILLIS);
       try {
-        return connection.getResponseCode() == HttpURLConnection.HTTP_OK;
+        return connection.getResponseCode() == HttpURLConnection.HTTP_OK
+            ? Optional.of(
+                new String(connection.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
+            : Optional.empty();
       } finally {
         connection.disconnect();
       }
     } catch (IOException e) {
-      return false; // not listening yet
+      return Optional.empty(); // not listening yet
     }
   }
 
