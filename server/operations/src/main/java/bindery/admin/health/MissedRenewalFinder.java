@@ -166,9 +166,9 @@ final class MissedRenewalFinder {
   }
 
   /**
-   * Returns true if the client should have renewed between these times. Without a learned age, it
-   * may renew between a quarter and half of the lifetime. A client with a shorter timer also renews
-   * at least once in that time.
+   * Returns true if the client should have renewed between these times, by the slowest common
+   * timer. Without a learned one, it may renew between a quarter and half of the lifetime. A client
+   * with a shorter timer also renews at least once in that time.
    */
   private static boolean wasDue(LastGrant client, Map<Long, Long> ages, long after, long before) {
     if (client.validEnd() == Long.MAX_VALUE || client.validEnd() <= client.granted()) {

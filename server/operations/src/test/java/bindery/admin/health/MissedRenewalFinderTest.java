@@ -171,9 +171,11 @@ final class MissedRenewalFinderTest {
     grant(1, 20, LIFETIME);
     runUntil(100);
     grant(1, 20, LIFETIME);
+    runUntil(200);
+    grant(1, 20, LIFETIME);
 
-    assertThat(runUntil(260)).isEmpty();
-    assertThat(runUntil(270)).hasSize(1);
+    assertThat(runUntil(360)).isEmpty();
+    assertThat(runUntil(370)).hasSize(1);
   }
 
   @Test
@@ -183,6 +185,56 @@ final class MissedRenewalFinderTest {
     grant(1, 20, LIFETIME);
 
     assertThat(runUntil(2 * 480)).isEmpty();
+  }
+
+  @Test
+  void twoTimers_warnOnlyWhenTheSlowerOneHasPassed() {
+    grant(1, 62, LIFETIME);
+    runUntil(180);
+    grant(1, 40, LIFETIME);
+    runUntil(300);
+    grant(41, 62, LIFETIME);
+    runUntil(360);
+    grant(1, 40, LIFETIME);
+
+    assertThat(runUntil(300 + OVERDUE - STEP)).isEmpty();
+    assertThat(runUntil(300 + OVERDUE)).hasSize(1);
+  }
+
+  @Test
+  void clientThatAsksInALoop_hidesNoLoss() {
+    grant(1, 20, LIFETIME);
+    while (now < 14 * STEP) {
+      runUntil(now + STEP);
+      grant(99, 99, LIFETIME);
+    }
+
+    assertThat(runUntil(OVERDUE)).hasSize(1);
+  }
+
+  @Test
+  void clientsThatMovedToAnotherLink_needNotRenewTheirOldLeases() {
+    store.link("b", List.of("2001:db8:b::/64"), List.of()).finishJobs();
+    grant(1, 40, LIFETIME);
+    runUntil(100);
+    for (int client = 1; client <= 40; client++) {
+      Lease moved = QueryStoreFixture.address("2001:db8:b::" + client, LIFETIME, LIFETIME);
+      store.feed(exchange(client, LIFETIME).setLeases(0, moved.toBuilder().setGranted(NOW + now)));
+    }
+
+    assertThat(runUntil(100 + OVERDUE - STEP)).isEmpty();
+    assertThat(runUntil(100 + OVERDUE)).hasSize(1);
+  }
+
+  // The manual's remedy for the leases of a load test.
+  @Test
+  void oneGrantAfterTheWarning_endsItForGood() {
+    grant(1, 1_000, LIFETIME);
+    assertThat(runUntil(OVERDUE)).hasSize(1);
+
+    grant(1, 1, LIFETIME);
+
+    assertThat(runUntil(3 * LIFETIME)).isEmpty();
   }
 
   @Test

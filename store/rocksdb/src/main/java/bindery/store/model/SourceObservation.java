@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param missingSince since when a feeder may have missed updates, in seconds since 1970; empty if
  *     none has
  * @param isUnreported true if its server grants leases without reporting them
- * @param renewalAges the age at which most of its clients renew, by valid lifetime, in seconds; a
- *     lifetime is absent until that is clear
+ * @param renewalAges the slowest common timer with which its clients renew, by valid lifetime, in
+ *     seconds; a lifetime is absent until that is clear
  */
 public record SourceObservation(
     long puts,

@@ -56,8 +56,8 @@ final class SourceCounters {
     }
   }
 
-  void recordRenewal(long lifetime, long age) {
-    renewalAges.add(lifetime, age);
+  void recordRenewal(long lifetime, long age, long now) {
+    renewalAges.add(lifetime, age, now);
   }
 
   void recordUnlinked(LinkHint linkHint, LeaseKey lease, long now) {

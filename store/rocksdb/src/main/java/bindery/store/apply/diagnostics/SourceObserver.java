@@ -72,7 +72,7 @@ public final class SourceObserver {
         if (stats == null) {
           stats = statsFor(origin.source());
           stats.recordPut(exchange.relayed(), !exchange.relayIds().isEmpty());
-          recordIfRenewal(stats, decision);
+          recordIfRenewal(stats, decision, now);
         }
         if (decision.link() == LinkResolver.NO_LINK) {
           stats.recordUnlinked(hint, decision.update().key(), now);
@@ -91,11 +91,12 @@ public final class SourceObserver {
     }
   }
 
-  private static void recordIfRenewal(SourceCounters stats, LeaseDecision put) {
+  private static void recordIfRenewal(SourceCounters stats, LeaseDecision put, long now) {
     LeaseRecord existing = put.existing();
     long granted = put.update().granted();
     if (existing != null && existing.granted() < granted && existing.isLive(granted)) {
-      stats.recordRenewal(existing.validEnd() - existing.granted(), granted - existing.granted());
+      stats.recordRenewal(
+          existing.validEnd() - existing.granted(), granted - existing.granted(), now);
     }
   }
 
