@@ -175,6 +175,11 @@ public record HostPort(String host, int port) {
    * resolved.
    */
   public boolean isLoopback() {
+    return isLoopback(host);
+  }
+
+  /** Like {@link #isLoopback()}, for a host without a port or brackets. */
+  public static boolean isLoopback(String host) {
     return host.equals("localhost") || host.equals("::1") || host.matches("127(\\.[0-9]+){3}");
   }
 

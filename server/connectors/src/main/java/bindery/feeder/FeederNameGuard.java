@@ -8,12 +8,14 @@ import bindery.feeder.NameState.Event;
 import bindery.model.LineLimit;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
+import bindery.v1.Finding;
 import bindery.v1.GuestIdentity;
 import bindery.v1.Open;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -50,6 +52,8 @@ public final class FeederNameGuard {
   @GuardedBy("this") private long instance;
 
   @GuardedBy("this") private long waitStartNanos;
+
+  @GuardedBy("this") private boolean missesLeases;
 
   // Set from a takeover by moved clients until the name is lost. The rival then stands by.
   @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
@@ -145,6 +149,15 @@ public final class FeederNameGuard {
     fire(Event.OPENED);
   }
 
+  /**
+   * Notes the feeder's current findings, and returns whether it may report them. A guest may not,
+   * so its checks of the name tell the nodes whether its silence shows an idle server.
+   */
+  public synchronized boolean admitFindings(List<Finding> findings) {
+    missesLeases = findings.stream().anyMatch(Finding::getHidesLeases);
+    return holdsName();
+  }
+
   public synchronized boolean holdsName() {
     return state.holdsName();
   }
@@ -203,7 +216,8 @@ public final class FeederNameGuard {
         .setInstance(instance)
         .setGuestIdentity(identity)
         .setWaiting(state.hasRival())
-        .setNeedsReload(state == NameState.STANDBY);
+        .setNeedsReload(state == NameState.STANDBY)
+        .setMissesLeases(missesLeases);
   }
 
   private synchronized void onChecked(CheckFeederResponse other) {

@@ -79,7 +79,11 @@ final class CheckFeederHandler implements AutoCloseable {
 
   private static FeederConnection describeWaiter(
       CheckFeederRequest request, CheckFeederResponse result, ClientConnection client) {
-    return FeederConnection.newBuilder()
+    FeederConnection.Builder waiter = FeederConnection.newBuilder();
+    if (request.hasMissesLeases()) {
+      waiter.setMissesLeases(request.getMissesLeases());
+    }
+    return waiter
         .setSource(request.getSource())
         .setFeeder(request.getFeeder())
         .setInstance(request.getInstance())

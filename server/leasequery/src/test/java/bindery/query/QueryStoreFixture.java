@@ -223,7 +223,8 @@ public final class QueryStoreFixture implements AutoCloseable {
     return at(unixSeconds);
   }
 
-  Result apply(Command.Builder command) {
+  /** Applies a command at the current time, and throws if the store refuses it. */
+  public Result apply(Command.Builder command) {
     Result result =
         store.apply(1, ++index, command.setLevel(1).setProposedAtMillis(millis).build());
     if (result.hasRefusal()) {

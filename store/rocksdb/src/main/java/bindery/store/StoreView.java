@@ -1,6 +1,7 @@
 package bindery.store;
 
 import bindery.log.v1.ClockJump;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Job;
 import bindery.log.v1.Settings;
@@ -56,6 +57,7 @@ import bindery.store.scan.LeaseWriters;
 import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SmallLinks;
 import bindery.store.source.SourceLiveness;
 import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
@@ -381,6 +383,23 @@ public final class StoreView implements AutoCloseable {
   public synchronized Map<Integer, List<LastGrant>> sampleLastGrants() {
     checkOpen();
     return LastGrant.sampleBySource(pinned, clocks());
+  }
+
+  /**
+   * Returns the ids of the links that a guest's host may still serve after it has lost the name,
+   * and on which a grant of the new owner can be expected. Deleted and {@linkplain SmallLinks
+   * small} links are left out.
+   */
+  public synchronized List<Integer> awaitedLinks(Feeder guest) {
+    List<Integer> unserved = guest.getGuest().getUnservedLinksList();
+    if (unserved.isEmpty()) {
+      return unserved;
+    }
+    List<Integer> small = SmallLinks.attachedTo(checkOpen().database()).of(guest.getId());
+    return unserved.stream()
+        .filter(id -> id == LinkResolver.NO_LINK || topology().byId(id).isPresent())
+        .filter(id -> !small.contains(id))
+        .toList();
   }
 
   /** Runs the next step of a search for the feeders that wrote a source's leases. */

@@ -192,7 +192,7 @@ public final class LeaseFileTailer {
 
   private void sendFindings(FindingSender to, List<Finding> findings) throws InterruptedException {
     try {
-      if (guard.holdsName()) {
+      if (guard.admitFindings(findings)) {
         to.update(findings);
       }
     } catch (ApiException e) {

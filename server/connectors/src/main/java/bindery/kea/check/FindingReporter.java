@@ -10,8 +10,8 @@ import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,7 +30,7 @@ public final class FindingReporter implements AutoCloseable {
   // Confined to the runner's thread.
   private List<Finding> findings = List.of();
   private Consumer<List<Finding>> changeListener = unused -> {};
-  private BooleanSupplier mayReport = () -> true;
+  private Predicate<List<Finding>> mayReport = unused -> true;
   private Supplier<List<Finding>> otherFindings = List::of;
 
   /** Creates a reporter without starting it. The caller closes the servers. */
@@ -49,7 +49,7 @@ public final class FindingReporter implements AutoCloseable {
 
   /** Only logs the findings while the feeder waits for its name. Call it before {@link #start}. */
   public void guardWith(FeederNameGuard guard) {
-    mayReport = guard::holdsName;
+    mayReport = guard::admitFindings;
   }
 
   /** Also reports these findings, which their owner logs. Call it before {@link #start}. */
@@ -68,8 +68,9 @@ public final class FindingReporter implements AutoCloseable {
       changeListener.accept(next);
       findings = next;
     }
-    if (mayReport.getAsBoolean()) {
-      report();
+    List<Finding> all = Stream.concat(otherFindings.get().stream(), findings.stream()).toList();
+    if (mayReport.test(all)) {
+      report(all);
     }
   }
 
@@ -86,9 +87,9 @@ public final class FindingReporter implements AutoCloseable {
     }
   }
 
-  private void report() throws InterruptedException {
+  private void report(List<Finding> all) throws InterruptedException {
     try {
-      sender.update(Stream.concat(otherFindings.get().stream(), findings.stream()).toList());
+      sender.update(all);
     } catch (ApiException e) {
       warnNotReported(String.valueOf(e.getMessage()));
     }

@@ -29,6 +29,8 @@ import java.util.stream.Stream;
  * node's {@link NodeReporter}.
  */
 public final class FeederActivity {
+  private static final int HOSTS_MAX = 3;
+
   private final Map<Integer, SourceReport> reports = new HashMap<>();
   private final FailedIdQueries failedIdQueries;
   private final Map<String, List<FeederConnection>> connections;
@@ -138,6 +140,32 @@ public final class FeederActivity {
                     && each.getFeeder().equals(feeder.getName())
                     && each.getSession() == feeder.getSession())
         .findFirst();
+  }
+
+  /**
+   * Returns where a few of these feeders are or were connected from, to continue a sentence. The
+   * remedies send the operator to that host. Returns "" if no address is known.
+   */
+  String describeHosts(Source source, Stream<Feeder> feeders) {
+    return feeders
+        .flatMap(feeder -> describeHost(source, feeder).stream())
+        .limit(HOSTS_MAX)
+        .collect(Collectors.joining());
+  }
+
+  private Optional<String> describeHost(Source source, Feeder feeder) {
+    return connection(source, feeder)
+        .map(each -> " is connected from " + locate(each))
+        .or(
+            () ->
+                lastConnection(source, feeder)
+                    .map(each -> " was last connected from " + locate(each)))
+        .map(where -> "; feeder " + feeder.getName() + where);
+  }
+
+  /** Names the address with the node, because a loopback address identifies a host only so. */
+  static String locate(FeederConnection connection) {
+    return connection.getAddress() + " (via node " + connection.getNode() + ")";
   }
 
   /** Returns the processes that wait to use a feeder's name. */

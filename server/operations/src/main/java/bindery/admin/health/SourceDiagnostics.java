@@ -5,7 +5,6 @@ import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
-import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.peer.v1.MissedRenewals;
@@ -30,10 +29,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Derives the warnings about sources from the store's state and this node's observations. */
 public final class SourceDiagnostics {
@@ -89,10 +86,13 @@ public final class SourceDiagnostics {
     return texts;
   }
 
-  /** Returns the names of the sources that have the warning {@code duplicate-feeder}. */
+  /**
+   * Returns the names of the sources that have {@code duplicate-feeder}, except for idle spares.
+   */
   public static List<String> sourcesWithDuplicateFeeder(StoreView view, FeederActivity activity) {
     return warningsFor(view, activity).stream()
         .filter(warning -> warning.kind() == SourceWarning.Kind.DUPLICATE_FEEDER)
+        .filter(SourceWarning::hidesLeases)
         .map(warning -> warning.sources().get(0))
         .distinct()
         .toList();
@@ -129,7 +129,7 @@ public final class SourceDiagnostics {
           "is disconnected",
           "none of its long-running feeders is connected to a node, so new leases are missing from"
               + " answers"
-              + describeHosts(source, Guests.excludeFrom(source).stream()));
+              + activity.describeHosts(source, Guests.excludeFrom(source).stream()));
     }
     long lagMillis = activity.lagMillis(source).orElse(0);
     // Until its first resync has ended, a source is known to be incomplete.
@@ -147,9 +147,10 @@ public final class SourceDiagnostics {
 
   private void checkFeeders(Source source) {
     String name = source.getName();
+    GuestDiagnostics guests = new GuestDiagnostics(view, activity, source);
     for (Feeder feeder : source.getFeedersList()) {
-      checkDuplicates(source, feeder);
-      checkStoppedGuest(source, feeder);
+      guests.findDuplicate(feeder).ifPresent(warnings::add);
+      guests.findStoppedGuest(feeder).ifPresent(warnings::add);
       activity.connection(source, feeder).ifPresent(this::checkCertificate);
       for (FeederFinding finding : feeder.getFindingsList()) {
         warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
@@ -177,114 +178,12 @@ public final class SourceDiagnostics {
                         "the feeder has not confirmed for %ss that it receives all updates, so leases"
                             + " may be missing and history is unknown",
                         feeder.seconds())
-                    + describeHosts(
+                    + activity.describeHosts(
                         source,
                         source.getFeedersList().stream()
                             .filter(each -> each.getName().equals(feeder.name())))));
       }
     }
-  }
-
-  // The remedies send the operator to the feeder's host. Returns "" if no address is known.
-  private String describeHosts(Source source, Stream<Feeder> feeders) {
-    return feeders
-        .flatMap(feeder -> describeHost(source, feeder).stream())
-        .limit(EXAMPLES_MAX)
-        .collect(Collectors.joining());
-  }
-
-  private Optional<String> describeHost(Source source, Feeder feeder) {
-    return activity
-        .connection(source, feeder)
-        .map(each -> " is connected from " + locate(each))
-        .or(
-            () ->
-                activity
-                    .lastConnection(source, feeder)
-                    .map(each -> " was last connected from " + locate(each)))
-        .map(where -> "; feeder " + feeder.getName() + where);
-  }
-
-  private static String describeWait(FeederConnection waiter) {
-    if (!waiter.getGuestName().isEmpty()) {
-      return " is the guest " + waiter.getGuestName();
-    }
-    return waiter.getNeedsReload() ? " is waiting for a reload" : " is waiting";
-  }
-
-  private void checkDuplicates(Source source, Feeder feeder) {
-    Optional<FeederConnection> running = activity.connection(source, feeder);
-    // A feeder that has just taken over can still be listed as waiting at another node.
-    long runningInstance = running.map(FeederConnection::getInstance).orElse(0L);
-    String waiting =
-        activity.waiting(source, feeder).stream()
-            .filter(each -> runningInstance == 0 || each.getInstance() != runningInstance)
-            .map(each -> "the one at " + locate(each) + describeWait(each))
-            .distinct()
-            .limit(EXAMPLES_MAX)
-            .collect(Collectors.joining(", and "));
-    if (waiting.isEmpty()) {
-      return;
-    }
-    SourceWarning warning =
-        SourceWarning.of(
-            SourceWarning.Kind.DUPLICATE_FEEDER,
-            List.of(source.getName()),
-            feeder.getName(),
-            "has more than one feeder named " + feeder.getName(),
-            running
-                    .map(each -> "the one at " + locate(each) + " is feeding")
-                    .orElse("the one that was feeding is not connected")
-                + ", and "
-                + waiting);
-    warnings.add(
-        activity.waiting(source, feeder).stream()
-            .map(FeederConnection::getGuestName)
-            .filter(guest -> !guest.isEmpty())
-            .findFirst()
-            .map(warning::withRemovalOfGuest)
-            .orElse(warning));
-  }
-
-  // A guest that has served no client of the owner is a test copy or an idle spare.
-  private void checkStoppedGuest(Source source, Feeder feeder) {
-    String name = feeder.getName();
-    String problem;
-    String evidence;
-    if (Guests.isFormerOwner(feeder)) {
-      String address = feeder.getGuest().getFormerAddress();
-      problem =
-          "gets no updates from the former host of its feeder " + feeder.getGuest().getOwner();
-      evidence =
-          "another host took the name at %s, and has granted no lease on %s since. If the DHCP server %s still serves clients, their leases are missing"
-              .formatted(
-                  Instant.ofEpochSecond(feeder.getGuest().getSince()),
-                  describeLinks(feeder.getGuest().getUnservedLinksList()),
-                  address.isEmpty() ? "of the former host" : "at " + address);
-    } else if (Guests.mayServeClients(feeder) && !activity.isGuestRunning(source, feeder)) {
-      problem = "gets no updates from its guest " + name;
-      evidence =
-          "the guest's DHCP server has served clients of the source. If it still does, their leases are missing"
-              + describeHosts(source, Stream.of(feeder));
-    } else {
-      return;
-    }
-    warnings.add(
-        SourceWarning.of(
-            SourceWarning.Kind.STOPPED_GUEST, List.of(source.getName()), name, problem, evidence));
-  }
-
-  private String describeLinks(List<Integer> ids) {
-    String examples =
-        view.topology().links().stream()
-            .filter(link -> ids.contains(link.getId()))
-            .limit(EXAMPLES_MAX)
-            .map(Link::getName)
-            .collect(Collectors.joining(", "));
-    return Plural.of(ids.size(), "link")
-        + (examples.isEmpty()
-            ? ""
-            : " (" + examples + (ids.size() > EXAMPLES_MAX ? ", ...)" : ")"));
   }
 
   private void checkCertificate(FeederConnection connection) {
@@ -302,13 +201,10 @@ public final class SourceDiagnostics {
                   + (secondsLeft < 0 ? "has expired" : "expires soon"),
               "feeder %s at %s cannot connect with it after %s"
                   .formatted(
-                      connection.getFeeder(), locate(connection), Instant.ofEpochSecond(end))));
+                      connection.getFeeder(),
+                      FeederActivity.locate(connection),
+                      Instant.ofEpochSecond(end))));
     }
-  }
-
-  // A loopback address identifies a host only together with the node.
-  private static String locate(FeederConnection connection) {
-    return connection.getAddress() + " (via node " + connection.getNode() + ")";
   }
 
   private void checkSource(Source source) {

@@ -12,6 +12,7 @@ import java.util.List;
  * @param subject distinguishes several warnings of one kind and source; otherwise empty
  * @param summary a short sentence that names the source and the problem
  * @param cause the summary and the evidence
+ * @param canCostRoutes whether a router's query may lack a route while this warning lasts
  * @param hidesLeases whether a lookup may lack valid leases
  */
 public record SourceWarning(
@@ -21,6 +22,7 @@ public record SourceWarning(
     String summary,
     String cause,
     String remedy,
+    boolean canCostRoutes,
     boolean hidesLeases) {
   /** States what may be missing because of a problem. */
   private enum Missing {
@@ -67,8 +69,8 @@ public record SourceWarning(
         Missing.ROUTES,
         "Define the link with its prefixes, subnet id or alias (bindery link put, bindery link"
             + " import-kea). For delegated prefixes, add their pool to the link (bindery link put"
-            + " NAME PREFIX --pool POOL). If a command added the subnet to Kea, send config-write"
-            + " to Kea, or give the feeder Kea's control socket"),
+            + " NAME PREFIX --pool POOL). If a command added the subnet to Kea, add it to Kea's"
+            + " file too, or give the feeder Kea's control socket"),
     /** Leases carry the subnet id of another link than the one they are on. */
     SUBNET_IDS(
         "subnet-ids",
@@ -98,8 +100,8 @@ public record SourceWarning(
     UNREPORTED(
         "unreported",
         Missing.LEASES,
-        "Configure the feeder as a peer on each server and enable lease updates (Kea:"
-            + " send-lease-updates), or reconcile more often (--reconcile-every)"),
+        "Check that the feeder of each server is running and is listed as a peer, and that lease"
+            + " updates are on (Kea: send-lease-updates)"),
     /** A feeder is connected, but the renewals that were due have not arrived. */
     NO_RENEWALS(
         "no-renewals",
@@ -196,21 +198,44 @@ public record SourceWarning(
         summary,
         summary + ": " + evidence,
         remedy,
+        kind.missing != Missing.NOTHING,
         kind.missing == Missing.LEASES);
+  }
+
+  private SourceWarning withRemedy(String other) {
+    return new SourceWarning(
+        kind, sources, subject, summary, cause, other, canCostRoutes, hidesLeases);
   }
 
   /** Returns this warning with the command that removes a guest at the end of its remedy. */
   SourceWarning withRemovalOfGuest(String guest) {
-    String longer =
-        "%s. After you have stopped the guest, run bindery source remove-feeder %s %s, and reload the owner"
-            .formatted(remedy, sources.get(0), guest);
-    return new SourceWarning(kind, sources, subject, summary, cause, longer, hidesLeases);
+    return withRemedy(
+            "%s. After you have stopped the guest, run bindery source remove-feeder %s %s"
+                .formatted(remedy, sources.get(0), guest))
+        .withReloadOfOwner();
+  }
+
+  /** Returns this warning with a reload at the end of its remedy, which removes a guest. */
+  SourceWarning withReloadOfOwner() {
+    return withRemedy(remedy + ", and reload the owner");
+  }
+
+  /** Returns this warning for a guest that has served no client of the owner. */
+  SourceWarning asIdleSpare() {
+    return new SourceWarning(
+        kind,
+        sources,
+        subject,
+        summary,
+        cause + ". The guest has served no client of the owner",
+        "A spare needs no action. " + remedy,
+        /* canCostRoutes= */ false,
+        /* hidesLeases= */ false);
   }
 
   /** Returns this warning about a hold with the remedy for a few leases. */
   SourceWarning withRemedyForSmallHold() {
-    String milder = HeldSweepAdvice.forSource(sources.get(0), true);
-    return new SourceWarning(kind, sources, subject, summary, cause, milder, hidesLeases);
+    return withRemedy(HeldSweepAdvice.forSource(sources.get(0), true));
   }
 
   static SourceWarning ofFinding(String source, String feeder, FeederFinding finding) {
@@ -223,6 +248,7 @@ public record SourceWarning(
         summary,
         summary + ": " + finding.getMessage(),
         Kind.SERVER_CHECK.remedy,
+        Kind.SERVER_CHECK.missing != Missing.NOTHING,
         finding.getHidesLeases());
   }
 
@@ -236,11 +262,6 @@ public record SourceWarning(
   /** Returns the cause and the remedy. */
   public String text() {
     return HealthCheck.describe(toProblem());
-  }
-
-  /** Returns whether a router's query may lack a route while this warning lasts. */
-  public boolean canCostRoutes() {
-    return kind.missing != Missing.NOTHING;
   }
 
   Problem toProblem() {

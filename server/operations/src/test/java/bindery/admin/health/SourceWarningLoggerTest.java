@@ -23,7 +23,7 @@ final class SourceWarningLoggerTest {
   private final SourceWarningLogger warningLogger = new SourceWarningLogger();
 
   private static SourceWarning warning(SourceWarning.Kind kind, String text) {
-    return new SourceWarning(kind, List.of("kea"), "", text, text, "Fix it", false);
+    return new SourceWarning(kind, List.of("kea"), "", text, text, "Fix it", true, false);
   }
 
   @BeforeEach

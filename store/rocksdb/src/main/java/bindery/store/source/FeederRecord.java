@@ -189,6 +189,7 @@ public final class FeederRecord {
       GuestOrBuilder doubt = former.row.getGuestOrBuilder();
       Guests.onNameLost(
           row.getGuestBuilder(), doubt.getUnfedSince(), doubt.getUnservedLinksList(), "");
+      table.smallLinks().put(id(), table.smallLinks().of(former.id()));
       source.removeFeeder(former);
     }
   }

@@ -6,17 +6,23 @@ import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
+import bindery.store.row.LeaseRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * Finds the links on which a source has clients, by the first binding of each link. Part of the
- * replicated rules from level 11 on.
+ * Finds the links on which a source has clients, by the first bindings of each link. {@link #of} is
+ * part of the replicated rules from level 11 on.
  */
 final class ServedLinks {
   // Each entry of the source rewrites the row that lists them.
   private static final int LINKS_MAX = 200;
+
+  private static final int CLIENTS_MIN = 3;
+  // Bounds the time of the apply thread. A link with more bindings counts as large.
+  private static final int BINDINGS_MAX = 1_000;
 
   private static final int UNKNOWN_LINK = 0;
 
@@ -33,14 +39,40 @@ final class ServedLinks {
   }
 
   private static boolean isServed(RowReader reader, int link, int source) {
-    byte[] prefix = KeyRange.of(new byte[0], List.of(link)).get(0).from();
-    try (RowIterator rows = reader.prefix(ColumnFamily.BINDING, prefix)) {
-      return rows.next()
-          && BindingCodec.decode(BindingKey.parse(rows.key(), 0), rows.value())
-              .leases()
-              .values()
-              .stream()
-              .anyMatch(lease -> lease.isHeldBy(source));
+    try (RowIterator rows = bindingsOf(reader, link)) {
+      return rows.next() && leasesOf(rows, source).findAny().isPresent();
     }
+  }
+
+  /**
+   * Returns true if fewer than {@value #CLIENTS_MIN} clients of the source must renew on the link.
+   * Expired leases count, because their clients may have renewed at a host without a feeder.
+   */
+  static boolean isSmall(RowReader reader, int link, int source) {
+    int clients = 0;
+    try (RowIterator rows = bindingsOf(reader, link)) {
+      for (int read = 0; read < BINDINGS_MAX && clients < CLIENTS_MIN; read++) {
+        if (!rows.next()) {
+          return true;
+        }
+        if (leasesOf(rows, source).anyMatch(lease -> lease.validEnd() != Long.MAX_VALUE)) {
+          clients++;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static RowIterator bindingsOf(RowReader reader, int link) {
+    return reader.prefix(
+        ColumnFamily.BINDING, KeyRange.of(new byte[0], List.of(link)).get(0).from());
+  }
+
+  private static Stream<LeaseRecord> leasesOf(RowIterator row, int source) {
+    return BindingCodec.decode(BindingKey.parse(row.key(), 0), row.value())
+        .leases()
+        .values()
+        .stream()
+        .filter(lease -> lease.isHeldBy(source));
   }
 }

@@ -245,7 +245,11 @@ public final class SourceRecord {
     if (!links.isEmpty()
         && findFeeder(name) == null
         && feeders.size() < table.rules.limits().feeders()) {
-      addFeeder(name).becomeFormerOwner(owner, links, address);
+      FeederRecord former = addFeeder(name);
+      former.becomeFormerOwner(owner, links, address);
+      List<Integer> small =
+          links.stream().filter(link -> ServedLinks.isSmall(table.reader, link, id())).toList();
+      table.smallLinks().put(former.id(), small);
     }
   }
 

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Loads the {@link SourceRecord}s that one log entry changes, and writes them and their closed gaps
- * to a batch. A table that is never written changes nothing. Not thread-safe.
+ * to a batch. A table that is never written changes no row. Not thread-safe.
  */
 public final class SourceTable {
   final RowReader reader;
@@ -82,6 +82,10 @@ public final class SourceTable {
     SourceRecord source = SourceRecord.create(name, (int) sourceId, this);
     loaded.put(name, source);
     return source;
+  }
+
+  SmallLinks smallLinks() {
+    return SmallLinks.attachedTo(reader.database());
   }
 
   int assignFeederId() {
