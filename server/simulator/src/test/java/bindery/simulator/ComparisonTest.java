@@ -21,7 +21,8 @@ final class ComparisonTest {
     "lost-warned, missing or wrong routes",
     "double, missing or wrong routes",
     "wrong-unfed, wrong history",
-    "refused, refused queries"
+    "refused, refused queries",
+    "needless-warning, warnings while no route is missing"
   })
   void findRegressions_halfAMinuteMore_namesTheSeedAndTheCommand(String score, String measure) {
     assertThat(compare(" " + score + "=1.0", " " + score + "=1.5").findRegressions())

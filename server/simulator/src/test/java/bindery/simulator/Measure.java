@@ -41,12 +41,12 @@ enum Measure {
       "missing or wrong routes without a warning", true, LOST_SILENT, DROPPED_SILENT, UNFED_SILENT),
   WRONG_HISTORY("wrong history", true, WRONG_HOLDER, WRONG_NOBODY, WRONG_UNFED),
   REFUSALS("refused queries", true, REFUSED),
-  CALM_WARNINGS("warnings on a calm day", true, NOISE),
+  CALM_WARNINGS("warnings on a calm day or after maintenance", true, NOISE),
   CRASHES("crashes", true, CRASH),
   SURPLUS_ROUTES("surplus routes", false, SURPLUS),
   FORGOTTEN_HISTORY("forgotten history", false, FORGOTTEN),
   UNKNOWN_HISTORY("unknown history", false, UNKNOWN),
-  NEEDLESS_WARNINGS("warnings while no route is missing", false, NEEDLESS_WARNING);
+  NEEDLESS_WARNINGS("warnings while no route is missing", true, NEEDLESS_WARNING);
 
   private final String description;
   private final boolean isRatcheted;

@@ -153,18 +153,18 @@ final class ScriptedDaysTest {
     "kea-csv, 120 renumber 2, 42"
   })
   @Tag("slow")
-  void ordinaryLife_losesNoRoute(String setup, String event, int prefixes) {
+  void ordinaryLife_losesNoRoute_andRaisesNoWarning(String setup, String event, int prefixes) {
     Scores scores = play(setup, event);
 
-    assertThat(scores.minutes().keySet())
-        .as(text())
-        .isSubsetOf(Score.UNKNOWN, Score.NEEDLESS_WARNING);
+    assertThat(scores.minutes().keySet()).as(text()).isSubsetOf(Score.UNKNOWN);
     assertThat(scores.askedMinutes()).isEqualTo(prefixes * 20);
   }
 
   @ParameterizedTest
   @CsvSource({
     "kea-csv, 120 move-host 30 at-t1, gets no updates from the former host",
+    "kea-csv, 30 empty-link 1 vanish; 300 move-host 30 at-t1, The warning stopped-guest ends",
+    "kea-csv, 30 empty-link 5 vanish; 300 move-host 30 at-t1, removes the former owner",
     "kea-csv, 120 reinstall 120, starts a full resync",
     "kea-ha-pair, 120 reinstall 120, Host B has a new machine ID",
     "kea-ha, 120 try-spare 3 release 300, The warning duplicate-feeder ends"
@@ -177,6 +177,16 @@ final class ScriptedDaysTest {
     assertThat(scores.minutes().keySet())
         .as(text())
         .isSubsetOf(Score.UNKNOWN, Score.FORGOTTEN, Score.NEEDLESS_WARNING);
+  }
+
+  @Test
+  void warningThatOutlastsAPlannedJobByALifetime_isNoise() {
+    // All three customers of link 1 leave, and the operator omits the manual's last step.
+    Scores scores =
+        play("kea-csv", 3, "30 vanish 2; 30 vanish 4; 30 vanish 6; 120 move-host 30 at-t1");
+
+    assertThat(text()).doesNotContain("The warning stopped-guest ends");
+    assertThat(scores.minutes(Score.NOISE)).isEqualTo((1_200 + 30 - 750) / 60.0);
   }
 
   @Test
@@ -245,6 +255,7 @@ final class ScriptedDaysTest {
         "60 kill-feeder A 99999; 120 move 1 at-t1",
         "60 move 1 rebind; 600 stop-feeder A 99999",
         "60 move 1 rebind; 600 stop-feeder B 99999",
+        "60 spare copy warm; 120 move-file B 99999; 240 move 1 rebind",
         "60 spare copy warm; 240 kill-feeder A 99999; 300 stop-feeder B 30"
       })
   @Tag("slow")

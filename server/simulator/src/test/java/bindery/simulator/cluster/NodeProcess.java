@@ -1,9 +1,11 @@
 package bindery.simulator.cluster;
 
+import bindery.admin.health.FeederActivity;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.IdQueryTracker;
 import bindery.admin.health.NodeReporter;
 import bindery.admin.health.ProblemMonitor;
+import bindery.admin.health.SourceDiagnostics;
 import bindery.admin.health.SourceWarning;
 import bindery.feed.FeedService;
 import bindery.feed.SessionRegistry;
@@ -129,6 +131,12 @@ final class NodeProcess {
     publishReport();
     try (StoreView view = view()) {
       return problems.sourceProblems(view);
+    }
+  }
+
+  boolean warnsInLookups() {
+    try (StoreView view = view()) {
+      return !SourceDiagnostics.lookupWarnings(view, FeederActivity.of(replica)).isEmpty();
     }
   }
 

@@ -146,6 +146,13 @@ public final class SimulatedNode implements AutoCloseable {
     return process.warnings();
   }
 
+  /**
+   * Returns whether lookups have a warning, with which {@code bindery lease export} exits with 6.
+   */
+  public boolean warnsInLookups() {
+    return process.warnsInLookups();
+  }
+
   /** Returns the decoded answer to a bulk leasequery; empty after an error status. */
   public Optional<List<ClientData>> queryByLink(Ipv6Address link) {
     return process.queryByLink(link);

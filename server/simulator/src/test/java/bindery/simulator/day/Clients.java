@@ -28,6 +28,8 @@ final class Clients {
   private final Site site;
   private final Promises promises;
   private final Map<Integer, Client> customers = new TreeMap<>();
+  // The number of customers that each had.
+  private final Map<Integer, Integer> abandonedLinks = new TreeMap<>();
   private int nextClientOfNewLink = FIRST_CLIENT_OF_NEW_LINK;
   private int nextTestClient = FIRST_TEST_CLIENT;
   private boolean hasTwoTimers;
@@ -202,13 +204,20 @@ final class Clients {
     return customers.values().stream().filter(client -> client.link == link).toList();
   }
 
+  /** Returns whether all customers of a link have left or moved, and they were at least so many. */
+  boolean hasAbandonedLink(int customersMin) {
+    return abandonedLinks.values().stream().anyMatch(count -> count >= customersMin);
+  }
+
   void leaveLink(int link, boolean releases) {
+    abandonedLinks.put(link, customersOn(link).size());
     customersOn(link)
         .forEach(client -> leave(client, releases ? site.serverOf(link) : Optional.empty()));
   }
 
   /** Moves the customers of a link to another one. They drop their prefixes without a Release. */
   void moveAll(int fromLink, int toLink) {
+    abandonedLinks.put(fromLink, customersOn(fromLink).size());
     for (Client client : customersOn(fromLink)) {
       stopUsingPrefix(client);
       client.link = toLink;

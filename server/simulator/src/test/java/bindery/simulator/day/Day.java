@@ -5,6 +5,7 @@ import bindery.simulator.kea.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.SplittableRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -169,6 +170,19 @@ public record Day(
     List<EventKind> others =
         events.stream().map(Event::kind).filter(kind -> !kind.frequency().isOrdinary()).toList();
     return others.size() == 1 && others.get(0).isJob();
+  }
+
+  /**
+   * Returns the second from which no warning of a maintenance day may claim a loss: a valid
+   * lifetime after its job. Empty for other days, and for a setup that is never calm.
+   */
+  public OptionalInt maintenanceEnd() {
+    return isMaintenance() && setup != Setup.KEA_CSV_PAIR
+        ? events.stream()
+            .filter(event -> event.kind().isJob())
+            .mapToInt(job -> job.endTime() + lifetime)
+            .max()
+        : OptionalInt.empty();
   }
 
   public Day withEvents(List<Event> others) {

@@ -39,7 +39,7 @@ public final class DayRunner {
     this.loop = loop;
     this.node = node;
     site = new Site(day, directory, loop, node, promises, story);
-    judge = new Judge(node, promises, day.isCalm(), story);
+    judge = new Judge(node, promises, day.isCalm(), day.maintenanceEnd(), story);
     site.hosts().forEach(host -> host.kea().onRow(row -> hasKeaWritten = true));
   }
 

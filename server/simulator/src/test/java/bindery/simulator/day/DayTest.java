@@ -58,6 +58,12 @@ final class DayTest {
   }
 
   @Test
+  void maintenanceEnd_isALifetimeAfterTheJob() {
+    assertThat(Day.parse(SETTINGS + "; 600 reinstall 120").maintenanceEnd()).hasValue(1_320);
+    assertThat(Day.parse(SETTINGS + "; 600 reload A").maintenanceEnd()).isEmpty();
+  }
+
+  @Test
   void isMaintenance_jobBesideAMishap_isFalse() {
     assertThat(Day.parse(SETTINGS + "; 600 reinstall 120; 900 reload A").isMaintenance()).isFalse();
   }
@@ -75,6 +81,7 @@ final class DayTest {
   @Test
   void isCalm_pairWithOneFeederOrAMovedFile_isFalse() {
     assertThat(Day.parse(SETTINGS + "; 600 reload A").isCalm()).isTrue();
+    assertThat(Day.parse(SETTINGS + "; 600 renumber 1").isCalm()).isTrue();
     assertThat(Day.parse(SETTINGS + "; 600 move-file A 120").isCalm()).isFalse();
     assertThat(Day.parse(SETTINGS.replace("kea-csv", "kea-csv-pair")).isCalm()).isFalse();
   }

@@ -379,7 +379,7 @@ public enum EventKind {
 
   /** Returns whether this kind is part of normal operation, and so justifies no warning. */
   boolean isCalm() {
-    return frequency == ROUTINE
+    return frequency.isOrdinary()
         || EnumSet.of(RELOAD, RESTART_KEA, NEW_SUBNET, FINALIZE).contains(this);
   }
 

@@ -53,6 +53,11 @@ final class FeederService {
     return "%s.guest-%08x".formatted(name.orElseThrow(), checksum.getValue());
   }
 
+  /** Returns the name that stands for this feeder's host after another one has taken over. */
+  String formerOwnerName() {
+    return name.orElseThrow() + ".former-owner";
+  }
+
   // Starting
 
   /** Enables the feeder, if the host has one, and repairs whatever keeps it down. */

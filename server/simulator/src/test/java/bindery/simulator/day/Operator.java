@@ -139,13 +139,16 @@ final class Operator {
     spare.disableKea();
     spare.feeder().disable();
     if (removesGuest) {
-      RemoveFeeder.Builder removal =
-          RemoveFeeder.newBuilder()
-              .setSource(SimulatedNode.SOURCE)
-              .setFeeder(spare.feeder().guestName());
-      execute(Command.newBuilder().setRemoveFeeder(removal));
+      removeFeeder(spare.feeder().guestName());
     }
     site.otherThan(spare).feeder().reload();
+  }
+
+  void removeFeeder(String name) {
+    execute(
+        Command.newBuilder()
+            .setRemoveFeeder(
+                RemoveFeeder.newBuilder().setSource(SimulatedNode.SOURCE).setFeeder(name)));
   }
 
   void revertAfter(Host host, int seconds) {

@@ -8,6 +8,7 @@ import bindery.simulator.day.Clients.Reaction;
  */
 final class PlannedJobs {
   private static final int SECONDS_UNTIL_TEST = 4 * Day.TICK;
+  private static final int WATCHED_CUSTOMERS_MIN = 3;
 
   private final Site site;
 
@@ -30,7 +31,21 @@ final class PlannedJobs {
               target.feeder().enable();
               site.pointRouter(1, target, reaction);
               site.pointRouter(2, target, reaction);
+              site.agenda().after(secondsUntilAllHaveRenewed(), () -> removeFormerOwner(old));
             });
+  }
+
+  private int secondsUntilAllHaveRenewed() {
+    return (site.day().lifetime() / 2 / Day.TICK + 2) * Day.TICK;
+  }
+
+  // The manual's last step. It is left out where the warning must end by itself.
+  private void removeFormerOwner(Host old) {
+    if (site.clients().hasAbandonedLink(WATCHED_CUSTOMERS_MIN)) {
+      site.story()
+          .addEvent("A link has lost its customers, so the operator removes the former owner");
+      site.operator().removeFeeder(old.feeder().formerOwnerName());
+    }
   }
 
   /**

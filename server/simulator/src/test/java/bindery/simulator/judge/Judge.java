@@ -4,6 +4,7 @@ import bindery.admin.health.SourceWarning;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.store.StoreView;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -16,6 +17,7 @@ public final class Judge {
 
   private final SimulatedNode node;
   private final boolean isCalm;
+  private final OptionalInt maintenanceEnd;
   private final Story story;
   private final ScoreCounter counter;
   private final RouteJudge routes;
@@ -26,8 +28,16 @@ public final class Judge {
    * Creates the judge of one day.
    *
    * @param isCalm whether nothing happens that justifies a warning
+   * @param maintenanceEnd the second from which no warning may say that routes or leases are
+   *     missing
    */
-  public Judge(SimulatedNode node, Promises promises, boolean isCalm, Story story) {
+  public Judge(
+      SimulatedNode node,
+      Promises promises,
+      boolean isCalm,
+      OptionalInt maintenanceEnd,
+      Story story) {
+    this.maintenanceEnd = maintenanceEnd;
     this.node = node;
     this.isCalm = isCalm;
     this.story = story;
@@ -48,6 +58,10 @@ public final class Judge {
           Score.NOISE, ScoreCounter.WHOLE_SOURCE, () -> "The day is calm, but has a warning");
     }
     boolean isWarned = current.stream().anyMatch(SourceWarning::canCostRoutes);
+    if (now >= maintenanceEnd.orElse(Integer.MAX_VALUE) && (isWarned || node.warnsInLookups())) {
+      counter.count(
+          Score.NOISE, ScoreCounter.WHOLE_SOURCE, () -> "The job has ended, but a warning stays");
+    }
     boolean isComplete = true;
     for (int link = 1; link <= links; link++) {
       isComplete &= routes.judge(link, isWarned, now);

@@ -33,7 +33,10 @@ public enum Score {
   UNKNOWN,
   /** A warning says that routes may be missing, and none is. It is counted once for the source. */
   NEEDLESS_WARNING,
-  /** A calm day has a warning. It is counted once for the source. */
+  /**
+   * A calm day has a warning, or one that claims a loss has outlasted a planned job. It is counted
+   * once for the source.
+   */
   NOISE,
   /** An exception has ended a task of the product or of the simulator. */
   CRASH;
