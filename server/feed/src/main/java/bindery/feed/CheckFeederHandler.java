@@ -227,7 +227,8 @@ final class CheckFeederHandler implements AutoCloseable {
             source.getFollows()
                 && source.getFeedersList().stream()
                     .noneMatch(
-                        other -> SourceMode.isLive(other) && other.getId() != feeder.getId()));
+                        other ->
+                            SourceMode.followsServer(other) && other.getId() != feeder.getId()));
     FeederConnection connection = session.connection();
     if (connection.hasGrantCount()) {
       response
@@ -242,7 +243,7 @@ final class CheckFeederHandler implements AutoCloseable {
   // can be months ago.
   private static boolean reportsGrants(Source source, Feeder feeder) {
     return source.getFeedersList().stream()
-        .filter(SourceMode::isLive)
+        .filter(SourceMode::followsServer)
         .allMatch(
             other -> other.getLastGrant() - feeder.getLastGrant() <= OWN_GRANT_AGE_SECONDS_MAX);
   }
@@ -261,7 +262,7 @@ final class CheckFeederHandler implements AutoCloseable {
 
   // Only the packaged feeders send an instance, and with --add they never resync.
   private boolean repairsImports(Source source, Feeder feeder) {
-    if (!SourceMode.isLive(feeder) || feeder.getSyncGeneration() == 0) {
+    if (!SourceMode.followsServer(feeder) || feeder.getSyncGeneration() == 0) {
       return false;
     }
     SessionLocator.Located session = sessions.locate(source.getName(), feeder);
@@ -270,7 +271,7 @@ final class CheckFeederHandler implements AutoCloseable {
 
   // An aborted import removes nothing, but may have added leases that the server no longer has.
   private boolean isEndedImport(Source source, Feeder feeder) {
-    return !SourceMode.isLive(feeder)
+    return !SourceMode.followsServer(feeder)
         && (!feeder.getSyncOpen()
             || sessions.locate(source.getName(), feeder).state() == SessionState.CLOSED);
   }

@@ -265,7 +265,7 @@ final class StoppedSourceTest extends ClockTestBase {
     run((int) read(StoreView::effectiveSettings).getRetainEndedSeconds() + HOUR, () -> {});
     store.finishJobs();
 
-    assertThat(read(view -> view.owners(Ipv6Address.parse(kea.address(1)))).size())
+    assertThat(read(view -> view.bindingsOf(Ipv6Address.parse(kea.address(1)))).size())
         .isEqualTo(isKept ? 1 : 0);
   }
 

@@ -44,7 +44,7 @@ public final class SameAddressLeases {
               .filter(length -> address.masked(length).equals(address))
               .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address, length)));
       return Stream.concat(prefixes, Stream.of(LeaseKey.ofAddress(address)))
-          .filter(key -> !key.equals(lease) && reader.owner(key) != null)
+          .filter(key -> !key.equals(lease) && reader.bindingOf(key) != null)
           .toList();
     } finally {
       pinned.release();

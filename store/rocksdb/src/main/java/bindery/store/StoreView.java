@@ -58,7 +58,7 @@ import bindery.store.scan.LifetimeSampler;
 import bindery.store.scan.StoredBinding;
 import bindery.store.source.PendingJobs;
 import bindery.store.source.SmallLinks;
-import bindery.store.source.SourceLiveness;
+import bindery.store.source.SourceSilence;
 import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
 import java.time.Duration;
@@ -297,7 +297,7 @@ public final class StoreView implements AutoCloseable {
    * be. A lease that expired later may still be in use. The result is the earliest of:
    *
    * <ul>
-   *   <li>the last contact of each silent source (see {@link SourceLiveness});
+   *   <li>the last contact of each silent source (see {@link SourceSilence});
    *   <li>cluster time minus a forward jump that no source has confirmed. This applies only if no
    *       source reports its server's clock, because {@link #clocks} otherwise handles the jump.
    * </ul>
@@ -316,7 +316,7 @@ public final class StoreView implements AutoCloseable {
             ? LongStream.of(new ClusterTime(time.unixMillis() - jump.getAheadMillis()).second())
             : LongStream.empty();
     return LongStream.concat(
-            unconfirmed, SourceLiveness.silentSince(sources(), settings(), time).stream())
+            unconfirmed, SourceSilence.silentSince(sources(), settings(), time).stream())
         .min();
   }
 
@@ -331,7 +331,7 @@ public final class StoreView implements AutoCloseable {
         && hasServerClocks()
         && BindingCodec.decode(key, row).leases().values().stream()
             .map(reportedClocks()::toClusterTime)
-            .allMatch(lease -> SourceLiveness.wasFedUntilExpiry(lease, sources()));
+            .allMatch(lease -> SourceSilence.wasFedUntilExpiry(lease, sources()));
   }
 
   /** Returns the last jump of cluster time; see {@link ClockGuard}. */
@@ -357,16 +357,16 @@ public final class StoreView implements AutoCloseable {
 
   /** Returns when the source last showed that it is being fed. Its silence counts from then. */
   public ClusterTime lastContact(Source source) {
-    return SourceLiveness.lastContact(source);
+    return SourceSilence.lastContact(source);
   }
 
   public boolean isSilent(Source source) {
-    return SourceLiveness.isSilent(source, settings(), time);
+    return SourceSilence.isSilent(source, settings(), time);
   }
 
   /** Like {@link #isSilent}, but also true for a one-time import. */
   public boolean isIdle(Source source) {
-    return SourceLiveness.isIdle(source, settings(), time);
+    return SourceSilence.isIdle(source, settings(), time);
   }
 
   /**
@@ -419,8 +419,8 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Returns true if the purge may have work. Reflects the live store, not this snapshot; the next
-   * purge step corrects a false positive.
+   * Returns true if the purge may have work. Reflects the current store, not this snapshot; the
+   * next purge step corrects a false positive.
    */
   public synchronized boolean isPurgeDue() {
     return RetentionPurge.isDue(
@@ -441,7 +441,7 @@ public final class StoreView implements AutoCloseable {
   }
 
   /**
-   * Returns this node's diagnostics for a source. They reflect the live store, but use this
+   * Returns this node's diagnostics for a source. They reflect the current store, but use this
    * snapshot's links.
    */
   public synchronized SourceObservation observation(Source source) {
@@ -455,7 +455,9 @@ public final class StoreView implements AutoCloseable {
             effectiveSettings().getSourceSilentAfterSeconds());
   }
 
-  /** Returns the lease conflicts that this node has seen in the live store, not this snapshot. */
+  /**
+   * Returns the lease conflicts that this node has seen in the current store, not this snapshot.
+   */
   public synchronized List<LeaseConflict> conflicts() {
     return SourceObserver.attachedTo(checkOpen().database()).conflicts(time.second());
   }
@@ -464,7 +466,7 @@ public final class StoreView implements AutoCloseable {
     return checkOpen().database().property(ColumnFamily.BINDING, "rocksdb.estimate-num-keys");
   }
 
-  /** Returns RocksDB's statistics. Reflects the live store, not this snapshot. */
+  /** Returns RocksDB's statistics. Reflects the current store, not this snapshot. */
   public synchronized RocksDbStats stats() {
     return checkOpen().database().stats();
   }
@@ -513,15 +515,15 @@ public final class StoreView implements AutoCloseable {
   }
 
   /** Returns the binding that contains the lease, live or expired; empty if there is none. */
-  public synchronized Optional<BindingKey> holder(LeaseKey lease) {
-    return Optional.ofNullable(checkOpen().owner(lease));
+  public synchronized Optional<BindingKey> bindingOf(LeaseKey lease) {
+    return Optional.ofNullable(checkOpen().bindingOf(lease));
   }
 
   /**
    * Returns the bindings that have the address or a delegated prefix that contains it, live or
    * expired. The longest match is first.
    */
-  public synchronized List<BindingKey> owners(Ipv6Address address) {
+  public synchronized List<BindingKey> bindingsOf(Ipv6Address address) {
     checkOpen();
     return new AddressSearch(pinned).findHolders(address);
   }

@@ -5,7 +5,7 @@ import bindery.log.v1.Source;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.SourceMode;
 import bindery.store.source.Completeness;
-import bindery.store.source.SourceLiveness;
+import bindery.store.source.SourceSilence;
 import java.util.List;
 
 /**
@@ -34,7 +34,7 @@ public enum SyncState {
     List<Source> unfed =
         sources.stream()
             .filter(source -> Completeness.of(source) != Completeness.FED)
-            .filter(source -> !fed || !SourceLiveness.isIdle(source, settings, time))
+            .filter(source -> !fed || !SourceSilence.isIdle(source, settings, time))
             .toList();
     boolean syncing = unfed.stream().anyMatch(SourceMode::isResyncing);
     if (unfed.stream().anyMatch(source -> Completeness.of(source) == Completeness.PARTLY_FED)) {

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Describes a live feeder that has not confirmed for a minute that it receives all updates.
+ * Describes a following feeder that has not confirmed for a minute that it receives all updates.
  *
  * @param seconds the time since its last confirmation, or since its start if it has sent none
  */
@@ -28,7 +28,7 @@ public record UnconfirmedFeeder(String name, long seconds) {
       long lastItem = ClusterTime.ofLastItem(feeder).unixSeconds();
       long since = Math.max(feeder.getCoverage().getAccountedUntil(), feeder.getLiveSince());
       long seconds = now - (since == 0 ? lastItem : since);
-      if (SourceMode.isLive(feeder) && seconds > secondsMax(view, feeder.getCoverage())) {
+      if (SourceMode.followsServer(feeder) && seconds > secondsMax(view, feeder.getCoverage())) {
         boolean isResyncing =
             now - lastItem <= SECONDS_MAX && (feeder.getSyncOpen() || isSweeping(view, source));
         if (!isResyncing) {

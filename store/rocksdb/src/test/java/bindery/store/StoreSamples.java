@@ -14,8 +14,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseDescription;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.LeaseSource;
 import bindery.store.row.Schema;
 import java.util.List;
@@ -95,7 +95,7 @@ public final class StoreSamples {
       batch.put(
           ColumnFamily.LEASE,
           Keys.lease(binding.space(), lease),
-          LeaseOwnerRow.ownedBy(binding.key(), 0).encode(false));
+          LeaseRow.boundTo(binding.key(), 0).encode(false));
     }
     if (binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED) {
       batch.put(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()));

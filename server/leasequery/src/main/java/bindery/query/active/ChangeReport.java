@@ -62,7 +62,7 @@ final class ChangeReport {
     Map<BindingKey, Optional<StoredBinding>> read = new HashMap<>();
     for (LeaseKey lease : Set.copyOf(lost)) {
       StoredBinding holder =
-          view.holder(lease)
+          view.bindingOf(lease)
               .flatMap(key -> read.computeIfAbsent(key, unused -> included(key, view)))
               .orElse(null);
       if (holder == null || !holder.row().isLive(lease, now)) {

@@ -84,7 +84,9 @@ record Subscription(BindingSelector selector, Ipv6Address linkAddress, List<Stri
 
   /** Returns the bindings that compete for the queried address; empty for other query types. */
   List<BindingKey> owners(StoreView view) {
-    return selector instanceof BindingSelector.ByAddress by ? view.owners(by.address()) : List.of();
+    return selector instanceof BindingSelector.ByAddress by
+        ? view.bindingsOf(by.address())
+        : List.of();
   }
 
   /**

@@ -119,7 +119,7 @@ public final class FeederActivity {
   public Optional<SyncProgress> sync(Source source) {
     SourceReport report = reportOf(source);
     // The caller's view of the store may be newer than the report.
-    return report.hasSync() && SyncTracker.isOpen(source, report.getSync())
+    return report.hasSync() && ResyncTracker.isOpen(source, report.getSync())
         ? Optional.of(report.getSync().getProgress())
         : Optional.empty();
   }

@@ -57,7 +57,7 @@ final class FeederTracker {
 
   private static final class TrackedSource {
     final ContactTracker contact = new ContactTracker();
-    final SyncTracker sync = new SyncTracker();
+    final ResyncTracker sync = new ResyncTracker();
     Source source;
     boolean isLongRunning;
     long longRunningSinceNanos;

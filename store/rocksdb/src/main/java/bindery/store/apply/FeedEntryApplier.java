@@ -29,17 +29,17 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
 import bindery.store.row.EntryProgress;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
 import bindery.store.source.CarriedIdTracker;
 import bindery.store.source.FeederRecord;
 import bindery.store.source.FeederSessions;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.ResyncMarks;
 import bindery.store.source.Resyncs;
 import bindery.store.source.SourceRecord;
 import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
-import bindery.store.source.SyncMarks;
 import bindery.v1.RejectReason;
 import java.util.Optional;
 import java.util.function.IntConsumer;
@@ -63,7 +63,7 @@ final class FeedEntryApplier {
   private final PendingJobs jobs;
   private final LinkResolver links;
   private final SourceObserver observer;
-  private final SyncMarks marks;
+  private final ResyncMarks marks;
   private final Resyncs resyncs;
   private Part part;
   private boolean isSplit;
@@ -88,7 +88,7 @@ final class FeedEntryApplier {
     jobs = new PendingJobs(reader);
     links = new LinkResolver(reader.topology(), () -> SourceTable.readStored(reader), rules);
     observer = SourceObserver.attachedTo(reader.database());
-    marks = new SyncMarks(reader);
+    marks = new ResyncMarks(reader);
     resyncs = new Resyncs(jobs, marks, rules);
     part = newPart();
   }
@@ -370,7 +370,7 @@ final class FeedEntryApplier {
     if (!rules.countsLeases() || item.getSyncGeneration() == source.generation()) {
       return true;
     }
-    LeaseOwnerRow row = part.overlay().lease(lease);
+    LeaseRow row = part.overlay().lease(lease);
     return row != null && row.source() == source.id();
   }
 

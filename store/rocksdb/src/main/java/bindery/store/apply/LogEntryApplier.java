@@ -37,10 +37,10 @@ import bindery.store.row.MetaKey;
 import bindery.store.source.FeederSessions;
 import bindery.store.source.ForcedResync;
 import bindery.store.source.LeaseCounts;
+import bindery.store.source.ResyncMarks;
 import bindery.store.source.SourceGapLog;
 import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
-import bindery.store.source.SyncMarks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -250,7 +250,7 @@ public final class LogEntryApplier {
       if (rules.doubtsLeasesOnHold()) {
         // The removal deletes the job and the marks that show which leases are in doubt.
         new SweepHolds(reader)
-            .findHeldOrApproved(source.getId())
+            .findOnHoldOrApproved(source.getId())
             .ifPresent(
                 job ->
                     gaps.addMissed(
@@ -258,7 +258,7 @@ public final class LogEntryApplier {
       }
       gaps.onRemoved(source);
       gaps.writeTo(batch);
-      SyncMarks.deleteAll(reader, batch, source.getId());
+      ResyncMarks.deleteAll(reader, batch, source.getId());
       JobCommandApplier jobApplier = newJobApplier();
       writeSourceResult(jobApplier.startRemoval(source), jobApplier);
       if (rules.countsLeases()) {

@@ -50,17 +50,17 @@ public final class OlderVersionFinder {
 
   /**
    * Returns a finder for a snapshot that the caller holds. Returns empty if the cluster level has
-   * no such hold, or the source is new. It is also empty if the source has another live feeder,
-   * whose server may simply be ahead of this one.
+   * no such hold, or the source is new. It is also empty if the source has another following
+   * feeder, whose server may simply be ahead of this one.
    */
   public static Optional<OlderVersionFinder> open(
       RowReader reader, ClusterTime time, String sourceName, String feederName) {
     LevelRules rules = MetaRowCodec.readRules(reader);
     return Optional.ofNullable(
             new SourceTable(reader, rules, time).findFeeder(sourceName, feederName))
-        .filter(feeder -> rules.protectsUnseenGrants() && feeder.isLive())
+        .filter(feeder -> rules.protectsUnseenGrants() && feeder.followsServer())
         .filter(feeder -> !feeder.source().isNew())
-        .filter(feeder -> !feeder.source().hasLiveFeederBesides(feeder))
+        .filter(feeder -> !feeder.source().hasFollowingFeederBesides(feeder))
         .map(feeder -> new OlderVersionFinder(reader, rules, feeder));
   }
 
@@ -102,11 +102,11 @@ public final class OlderVersionFinder {
   }
 
   private @Nullable LeaseRecord read(LeaseKey lease) {
-    BindingKey owner = reader.owner(lease);
-    byte[] row = owner == null ? null : reader.get(ColumnFamily.BINDING, owner.toBytes());
-    return owner == null || row == null
+    BindingKey bindingKey = reader.bindingOf(lease);
+    byte[] row = bindingKey == null ? null : reader.get(ColumnFamily.BINDING, bindingKey.toBytes());
+    return bindingKey == null || row == null
         ? null
-        : BindingCodec.decode(owner, row).leases().get(lease);
+        : BindingCodec.decode(bindingKey, row).leases().get(lease);
   }
 
   // An end has the CLT of the last grant that its server knows.
@@ -137,7 +137,7 @@ public final class OlderVersionFinder {
   private boolean hasBeenOnHold(LeaseRecord stored) {
     LeaseSource holder = stored.sources().get(0);
     return holds.precedesTakeover(feeder, stored)
-        || holds.findHeldOrApproved(holder, stored.key()).isPresent()
+        || holds.findOnHoldOrApproved(holder, stored.key()).isPresent()
         || RecordedHolds.hasEndedAfter(reader, stored.key(), stored.cltt() - feeder.clockAhead());
   }
 }

@@ -59,7 +59,7 @@ record UpgradeApplier(
     for (Source source : SourceTable.readStored(reader)) {
       if (holds.find(source.getId()).isPresent()) {
         source.getFeedersList().stream()
-            .filter(SourceMode::isLive)
+            .filter(SourceMode::followsServer)
             .mapToLong(feeder -> feeder.getCoverage().getAccountedUntil())
             .min()
             .ifPresent(since -> gaps.addMissed(source, since));

@@ -47,7 +47,7 @@ public final class HoldDoubts implements HistoryWriter.Holds {
 
   @Override
   public boolean mayBeInDoubt(LeaseRecord stored) {
-    return rules.doubtsLeasesOnHold() && (stored.isEndDisputed() || holds.isAnyHeldOrApproved());
+    return rules.doubtsLeasesOnHold() && (stored.isEndDisputed() || holds.isAnyOnHoldOrApproved());
   }
 
   /**
@@ -63,7 +63,7 @@ public final class HoldDoubts implements HistoryWriter.Holds {
 
   private boolean isKeptOnlyByHold(LeaseRecord lease) {
     return rules.doubtsLeasesOnHold()
-        && holds.isAnyHeldOrApproved()
+        && holds.isAnyOnHoldOrApproved()
         && lease.sources().stream().anyMatch(each -> wasOmittedWhileLive(each, lease))
         && lease.sources().stream()
             .allMatch(each -> wasOmittedWhileLive(each, lease) || !isFollowed(each.id(), lease));
@@ -72,7 +72,7 @@ public final class HoldDoubts implements HistoryWriter.Holds {
   // A resync never lists expired leases, so omitting one does not show that it ended early.
   private boolean wasOmittedWhileLive(LeaseSource source, LeaseRecord lease) {
     return holds
-        .findHeldOrApproved(source, lease.key())
+        .findOnHoldOrApproved(source, lease.key())
         .map(job -> omittedAt(job.getSweep(), DhcpTime.toUnixSeconds(now)))
         .filter(time -> lease.isLive(DhcpTime.ofUnixSeconds(time)))
         .isPresent();
@@ -84,7 +84,7 @@ public final class HoldDoubts implements HistoryWriter.Holds {
     if (lastContactMillis == null) {
       lastContactMillis =
           SourceTable.readStored(reader).stream()
-              .filter(SourceMode::hasLiveFeeder)
+              .filter(SourceMode::hasFollowingFeeder)
               .collect(Collectors.toMap(Source::getId, SourceActivity::lastContactMillis));
     }
     Long millis = lastContactMillis.get(source);

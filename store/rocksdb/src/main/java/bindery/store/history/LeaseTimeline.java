@@ -198,7 +198,7 @@ public record LeaseTimeline(
       RESTORED,
       /** The source had not completed its first resync. */
       SOURCE_NOT_FED,
-      /** A live feeder has stopped confirming. */
+      /** A following feeder has stopped confirming. */
       SOURCE_SILENT,
       /** A feeder of the source may have missed updates. */
       SOURCE_GAP,

@@ -101,7 +101,7 @@ final class SourceCoverage {
   /** Returns true if the clock of the stored lease's server may have stepped since the grant. */
   boolean predatesClockStep(LeaseRecord stored) {
     return sources.stream()
-        .filter(source -> stored.isHeldBy(source.getId()))
+        .filter(source -> stored.hasSource(source.getId()))
         .flatMap(source -> source.getFeedersList().stream())
         .anyMatch(
             feeder -> stored.cltt() <= DhcpTime.ofUnixMillis(feeder.getClock().getSteppedMillis()));
@@ -136,7 +136,9 @@ final class SourceCoverage {
     return feedersOf(source)
         .anyMatch(
             feeder ->
-                SourceMode.isLive(feeder) && feeder.getSyncOpen() && feeder.getReplayBegan() != 0);
+                SourceMode.followsServer(feeder)
+                    && feeder.getSyncOpen()
+                    && feeder.getReplayBegan() != 0);
   }
 
   private Stream<Feeder> feedersOf(String name) {
@@ -211,11 +213,11 @@ final class SourceCoverage {
 
   private void addOpenGaps(Source source, List<Unknown> unknown) {
     String name = source.getName();
-    if (!SourceMode.hasLiveFeeder(source)) {
+    if (!SourceMode.hasFollowingFeeder(source)) {
       unknown.add(untilNow(Reason.NO_LIVE_FEEDER, name, source.getUncoveredSince()));
     }
     for (Feeder feeder : source.getFeedersList()) {
-      if (SourceMode.isLive(feeder)) {
+      if (SourceMode.followsServer(feeder)) {
         FeederCoverage coverage = feeder.getCoverage();
         unknown.add(
             untilNow(openReason(source, coverage), name, coverage.getAccountedUntil())
@@ -294,7 +296,7 @@ final class SourceCoverage {
   private static long secondsBehind(Stream<Source> sources) {
     return sources
         .flatMap(source -> source.getFeedersList().stream())
-        .filter(SourceMode::isLive)
+        .filter(SourceMode::followsServer)
         .mapToLong(feeder -> -ServerClock.secondsAhead(feeder.getClock()))
         .reduce(0, Math::max);
   }

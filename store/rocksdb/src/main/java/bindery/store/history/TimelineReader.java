@@ -167,7 +167,7 @@ public final class TimelineReader {
 
   private boolean isRecorded(LeaseKey lease) {
     try (RowIterator index = HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease, 0)) {
-      return index.next() || reader.owner(lease) != null;
+      return index.next() || reader.bindingOf(lease) != null;
     }
   }
 
@@ -465,17 +465,17 @@ public final class TimelineReader {
 
   /** Returns the period of a lease that is still in a binding, whether live or expired. */
   private Optional<Period> current(LeaseKey key, LeaseScan scan) {
-    BindingKey owner = reader.owner(key);
-    if (owner == null) {
+    BindingKey bindingKey = reader.bindingOf(key);
+    if (bindingKey == null) {
       return Optional.empty();
     }
-    byte[] row = reader.get(ColumnFamily.BINDING, owner.toBytes());
+    byte[] row = reader.get(ColumnFamily.BINDING, bindingKey.toBytes());
     BindingRecord binding =
-        row == null ? new BindingRecord(owner) : BindingCodec.decode(owner, row);
+        row == null ? new BindingRecord(bindingKey) : BindingCodec.decode(bindingKey, row);
     LeaseRecord stored = binding.leases().get(key);
     if (stored == null) {
       throw Keys.corrupt(
-          "lease index: " + key + " points to", owner.toBytes(), "a binding with it");
+          "lease index: " + key + " points to", bindingKey.toBytes(), "a binding with it");
     }
     LeaseRecord lease = clocks.toClusterTime(stored);
     if (!lease.isLive(now)
@@ -496,7 +496,7 @@ public final class TimelineReader {
     return Optional.of(
         new Period(
             key,
-            owner,
+            bindingKey,
             binding.relayIds(),
             binding.remoteIds(),
             binding.relayData(),

@@ -10,7 +10,7 @@ package bindery.store.model;
  * @param gapStart the start of the gap that the feeder's next confirmation will close, as after a
  *     restart or a resync; {@link #NO_GAP} if there is none
  * @param replayBegan when the open resync began, if it replays a journal; otherwise 0
- * @param isLive true if the item is a live feeder's update outside a resync
+ * @param isRealTime true if the item is a following feeder's update outside a resync
  * @param reportsClock true if the feeder is long-running and reports its server's clock
  */
 public record FeederState(
@@ -19,7 +19,7 @@ public record FeederState(
     long coveredUntil,
     long gapStart,
     long replayBegan,
-    boolean isLive,
+    boolean isRealTime,
     boolean reportsClock) {
   public static final long NO_GAP = Long.MAX_VALUE;
   public static final FeederState UNKNOWN = new FeederState(0, 0, 0, NO_GAP, 0, false, false);

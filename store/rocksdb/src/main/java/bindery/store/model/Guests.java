@@ -103,7 +103,7 @@ public final class Guests {
     onInterrupted(guest, since);
   }
 
-  /** Notes that a live feeder's server serves the clients of a link. */
+  /** Notes that a following feeder's server serves the clients of a link. */
   public static void onLinkServed(Guest.Builder guest, int link) {
     List<Integer> others = guest.getUnservedLinksList().stream().filter(id -> id != link).toList();
     guest.clearUnservedLinks().addAllUnservedLinks(others);

@@ -143,8 +143,8 @@ public record LevelRules(long level, EntryLimits limits) {
   }
 
   /**
-   * A lookup can be certain about a time that live feeders have confirmed. Otherwise all history is
-   * unknown.
+   * A lookup can be certain about a time that following feeders have confirmed. Otherwise all
+   * history is unknown.
    */
   public boolean provesHistory() {
     return level >= 6;
@@ -166,8 +166,8 @@ public record LevelRules(long level, EntryLimits limits) {
   }
 
   /**
-   * The store records which feeders are live, and up to when each has confirmed its server's
-   * changes.
+   * The store records which feeders follow their servers, and up to when each has confirmed its
+   * server's changes.
    */
   public boolean tracksCoverage() {
     return level >= 6;

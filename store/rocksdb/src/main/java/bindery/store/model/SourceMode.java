@@ -14,12 +14,12 @@ public final class SourceMode {
   }
 
   /** Returns true if the feeder follows its server and confirms history, from level 6 on. */
-  public static boolean isLive(FeederOrBuilder feeder) {
+  public static boolean followsServer(FeederOrBuilder feeder) {
     return feeder.hasCoverage();
   }
 
-  public static boolean hasLiveFeeder(Source source) {
-    return source.getFeedersList().stream().anyMatch(SourceMode::isLive);
+  public static boolean hasFollowingFeeder(Source source) {
+    return source.getFeedersList().stream().anyMatch(SourceMode::followsServer);
   }
 
   public static boolean isResyncing(SourceOrBuilder source) {

@@ -6,7 +6,7 @@ import bindery.store.model.Topology;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -51,9 +51,9 @@ public final class RowReader {
   }
 
   /** Returns the binding that holds a lease, live or expired; null if none does. */
-  public @Nullable BindingKey owner(LeaseKey lease) {
+  public @Nullable BindingKey bindingOf(LeaseKey lease) {
     byte[] row = get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, lease));
-    return row == null ? null : LeaseOwnerRow.decode(row).owner();
+    return row == null ? null : LeaseRow.decode(row).binding();
   }
 
   /** Returns the keys of a client's bindings on all links, in ascending order of link. */

@@ -12,7 +12,7 @@ public enum ColumnFamily {
   REMOTE("remote", false),
   /** Index by client; keys only. */
   CLIENT("client", false),
-  /** The owner, or the tombstone, of each address and prefix. */
+  /** The binding, or the tombstone, of each address and prefix. */
   LEASE("lease", true),
   /** Index by the time at which the purge must check a binding or tombstone; keys only. */
   EXPIRY("expiry", false),

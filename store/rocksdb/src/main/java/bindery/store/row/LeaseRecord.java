@@ -263,7 +263,7 @@ public record LeaseRecord(
         + SOURCE_BYTES * sources;
   }
 
-  public boolean isHeldBy(int source) {
+  public boolean hasSource(int source) {
     return LeaseSource.contains(sources, source);
   }
 

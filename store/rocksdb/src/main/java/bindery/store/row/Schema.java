@@ -14,7 +14,7 @@ package bindery.store.row;
  * relay   = space(2) size(1) relay-ID link(4) client               => {@link EncodedClientData}
  * remote  = space(2) size(2) enterprise(4) remote-ID link(4) client
  * client  = space(2) size(1) client link(4) [ part(8) ]
- * lease   = space(2) kind(1) length(1) prefix(16)                  => {@link LeaseOwnerRow}
+ * lease   = space(2) kind(1) length(1) prefix(16)                  => {@link LeaseRow}
  * expiry  = time(8) 01 link(4) client
  *         / time(8) 02 space(2) kind(1) length(1) prefix(16)
  * link    = link(4)                                                => {@code MetaRowCodec}

@@ -77,22 +77,22 @@ public final class AddressSearch {
         .map(length -> LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length)));
   }
 
-  // Returns null if the lease has no owner or has expired.
+  // Returns null if the lease is in no binding or has expired.
   private @Nullable Holder findHolder(LeaseKey lease) {
-    BindingKey owner = reader.owner(lease);
-    if (owner == null || owner.isRegistered()) {
+    BindingKey bindingKey = reader.bindingOf(lease);
+    if (bindingKey == null || bindingKey.isRegistered()) {
       return null;
     }
-    byte[] binding = reader.get(ColumnFamily.BINDING, owner.toBytes());
+    byte[] binding = reader.get(ColumnFamily.BINDING, bindingKey.toBytes());
     if (binding == null) {
       throw Keys.corrupt(
           "lease index: " + lease + " points to the missing binding",
-          owner.toBytes(),
+          bindingKey.toBytes(),
           "a row in column family binding");
     }
     EncodedClientData clientData = new EncodedClientData();
     clientData.wrap(binding.clone(), 0, binding.length); // the conversion changes the row
-    converter.convert(clientData, () -> owner);
-    return clientData.isLive(lease, now) ? new Holder(owner, binding) : null;
+    converter.convert(clientData, () -> bindingKey);
+    return clientData.isLive(lease, now) ? new Holder(bindingKey, binding) : null;
   }
 }

@@ -15,7 +15,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -193,12 +193,12 @@ public final class BindingSearch {
         if (!range.contains(key.prefix())) {
           break;
         }
-        BindingKey owner = LeaseOwnerRow.decode(scan.copyValue()).owner();
-        if (owner == null) {
+        BindingKey bindingKey = LeaseRow.decode(scan.copyValue()).binding();
+        if (bindingKey == null) {
           continue;
         }
-        if (binding == null || !binding.key().equals(owner)) {
-          binding = read(owner);
+        if (binding == null || !binding.key().equals(bindingKey)) {
+          binding = read(bindingKey);
         }
         for (LeaseDetails lease : binding.leases()) {
           if (lease.stored().key().equals(key) && !visitor.visit(binding, lease)) {

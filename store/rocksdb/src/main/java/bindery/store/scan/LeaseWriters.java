@@ -72,7 +72,7 @@ public final class LeaseWriters {
   private void add(BindingRecord binding, long now) {
     boolean isCounted = false;
     for (LeaseRecord lease : binding.leases().values()) {
-      if (lease.isHeldBy(source)) {
+      if (lease.hasSource(source)) {
         ofAnyLease.add(lease.feeder());
         if (lease.isLive(now)) {
           ofLiveLease.add(lease.feeder());

@@ -11,9 +11,9 @@ import bindery.store.model.LevelRules;
 import bindery.store.model.SourceMode;
 
 /**
- * Advances the time up to which one live feeder has confirmed its server's changes, and stores each
- * interruption in the {@link SourceGapLog}. The time after a feeder's last confirmation is unknown,
- * so a feeder that dies or freezes needs no detection.
+ * Advances the time up to which one following feeder has confirmed its server's changes, and stores
+ * each interruption in the {@link SourceGapLog}. The time after a feeder's last confirmation is
+ * unknown, so a feeder that dies or freezes needs no detection.
  *
  * <p>A coverage begins as <i>interrupted</i>, and each new epoch or resync interrupts it again. The
  * next confirmation ends that. Unless it names an earlier start, the time in between becomes a gap.
@@ -61,8 +61,8 @@ final class CoverageRecord {
         feeder.getSyncOpen() && feeder.getReplayBegan() != 0
             ? DhcpTime.ofUnixSeconds(feeder.getReplayBegan())
             : 0,
-        SourceMode.isLive(feeder) && !feeder.getSyncOpen(),
-        SourceMode.isLive(feeder) && feeder.hasClock());
+        SourceMode.followsServer(feeder) && !feeder.getSyncOpen(),
+        SourceMode.followsServer(feeder) && feeder.hasClock());
   }
 
   /** Starts the coverage of a feeder that is responsible from this time on. */

@@ -27,19 +27,19 @@ import java.util.List;
  * Owns one feeder's part of its source's row while a log entry changes it. The lease rules get it
  * as the sender of an exchange.
  *
- * <p>A feeder has one of three roles. Its first session chooses one. An import can later become
- * live:
+ * <p>A feeder has one of three roles. Its first session chooses one. An import can later become a
+ * following feeder:
  *
  * <pre>
  * from     event                                                   to
  * (new)    a session as the guest of another feeder                guest
  * (new)    a change of host, for the former owner                  guest
  * (new)    any other session                                       import
- * import   a long-running session, a heartbeat or a confirmation   live
+ * import   a long-running session, a heartbeat or a confirmation   following
  * </pre>
  *
- * <p>Only a <i>live</i> feeder confirms history. Only the exchanges of a <i>guest</i> apply, and a
- * takeover removes the guest that it names. The other two roles can resync:
+ * <p>Only a <i>following</i> feeder confirms history. Only the exchanges of a <i>guest</i> apply,
+ * and a takeover removes the guest that it names. The other two roles can resync:
  *
  * <pre>
  * from        event                                   to          sweep
@@ -59,8 +59,8 @@ import java.util.List;
  *       differences}, and {@code awaits_repair} for its sweep. Invariant: no resync is open after
  *       the cluster has ended the session.
  *   <li><b>History:</b> {@code coverage} ({@link CoverageRecord}), {@code live_since}, {@code
- *       missing_since}, {@code findings}. Invariant: a feeder is live exactly if it has a coverage,
- *       and only then can it have {@code live_since}.
+ *       missing_since}, {@code findings}. Invariant: a feeder follows its server exactly if it has
+ *       a coverage, and only then can it have {@code live_since}.
  *   <li><b>Clock:</b> {@code clock} ({@link ServerClock}).
  *   <li><b>Two hosts:</b> {@code grants}, {@code last_grant}, {@code takeover_generation}, {@code
  *       host}, {@code former_guest_id}, and {@code guest} ({@link Guests}). Invariant: a guest has
@@ -127,8 +127,8 @@ public final class FeederRecord {
     return row.hasGuest();
   }
 
-  public boolean isLive() {
-    return SourceMode.isLive(row);
+  public boolean followsServer() {
+    return SourceMode.followsServer(row);
   }
 
   // The session.
@@ -170,7 +170,7 @@ public final class FeederRecord {
       if (rules.tracksHosts()) {
         row.setHost(request.getHost());
       }
-      becomeLive();
+      startFollowing();
       if (rules.recordsLiveSince() && row.getLiveSince() == 0) {
         row.setLiveSince(time.unixSeconds());
       }
@@ -196,7 +196,7 @@ public final class FeederRecord {
 
   private void startEpoch(OpenSession request) {
     row.setEpoch(request.getEpoch()).setLastSequence(0).setSyncOpen(false);
-    if (isLive()) {
+    if (followsServer()) {
       coverage().startEpoch();
     }
     if (!isGuest() && rules.acceptsGuests()) {
@@ -209,7 +209,7 @@ public final class FeederRecord {
 
   /** Notes the host of the current session, which may have been opened below level 11. */
   public void observeHost(long host) {
-    if (rules.tracksHosts() && isLive() && host != 0 && host != row.getHost()) {
+    if (rules.tracksHosts() && followsServer() && host != 0 && host != row.getHost()) {
       row.setHost(host);
     }
   }
@@ -301,14 +301,14 @@ public final class FeederRecord {
       row.setDifferences(
           ResyncDifferences.newBuilder().setBegan(time.unixSeconds()).setFirstSequence(sequence));
     }
-    if (isLive()) {
+    if (followsServer()) {
       coverage().beginResync();
     }
   }
 
   /** Returns false if no resync was open. The coverage follows the item even then. */
   boolean endResync(boolean isComplete) {
-    if (isLive()) {
+    if (followsServer()) {
       coverage().endResync(isComplete);
     }
     if (!isResyncing()) {
@@ -360,12 +360,13 @@ public final class FeederRecord {
     return new CoverageRecord(row.getCoverageBuilder(), source.view(), gaps, time.unixSeconds());
   }
 
-  // For a source's first live feeder, the unconfirmed time begins when the source was last covered.
+  // For a source's first following feeder, the unconfirmed time begins when the source was last
+  // covered.
   // For a further feeder, it begins now.
-  private void becomeLive() {
-    if (!isLive() && rules.tracksCoverage()) {
+  private void startFollowing() {
+    if (!followsServer() && rules.tracksCoverage()) {
       long from =
-          source.hasLiveFeederBesides(this)
+          source.hasFollowingFeederBesides(this)
               ? time.unixSeconds()
               : source.view().getUncoveredSince();
       coverage().start(from);
@@ -382,15 +383,15 @@ public final class FeederRecord {
     if (rules.recordsSourceGaps()) {
       updateReportedGap(heartbeat);
     }
-    becomeLive();
-    if (isLive() && canConfirm(isSweeping) && !isResyncing()) {
+    startFollowing();
+    if (followsServer() && canConfirm(isSweeping) && !isResyncing()) {
       coverage().confirmByHeartbeat(missesUpdates(row.getFindingsList()));
     }
   }
 
   /** Applies a confirmation, from level 6 on. The parameter is as for a heartbeat. */
   public void receiveConfirmation(Coverage report, boolean isSweeping) {
-    becomeLive();
+    startFollowing();
     coverage().expectConfirmations();
     if (canConfirm(isSweeping)) {
       coverage().confirm(report, clockAhead(), missesUpdates(row.getFindingsList()));
@@ -553,7 +554,7 @@ public final class FeederRecord {
     row.setLastItemMillis(Math.min(row.getLastItemMillis(), time.unixMillis()))
         .setMissingSince(Math.min(row.getMissingSince(), time.unixSeconds()))
         .setReplayBegan(Math.min(row.getReplayBegan(), time.unixSeconds()));
-    if (isLive()) {
+    if (followsServer()) {
       coverage().rewind();
     }
   }
@@ -614,12 +615,13 @@ public final class FeederRecord {
     Guests.onNameLost(row.getGuestBuilder(), time.unixSeconds(), links, address);
   }
 
-  /** Notes a live feeder's grant or renewal on a link. The CLT is by its server's clock. */
+  /** Notes a following feeder's grant or renewal on a link. The CLT is by its server's clock. */
   public void countGrant(long cltt, int link) {
     long granted = DhcpTime.toUnixSeconds(cltt) - clockAhead();
     row.setGrants(row.getGrants() + 1)
         .setLastGrant(Math.min(time.unixSeconds(), Math.max(row.getLastGrant(), granted)));
-    // The rows of a resync may come from a copy of the former owner's file. Any live feeder counts,
+    // The rows of a resync may come from a copy of the former owner's file. Any following feeder
+    // counts,
     // because the standby of a pair grants nothing.
     if (rules.tracksHosts() && !isResyncing() && source.hasGuests()) {
       source.feeders().forEach(each -> each.onLinkServed(link));

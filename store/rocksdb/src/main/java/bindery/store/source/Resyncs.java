@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 
 /**
  * Applies the start and the end of resyncs in one log entry. A resync marks the leases that it
- * reports ({@link SyncMarks}). Only a sweep removes the others, and only the end of a complete
+ * reports ({@link ResyncMarks}). Only a sweep removes the others, and only the end of a complete
  * resync starts one.
  */
 public final class Resyncs {
   private final PendingJobs jobs;
-  private final SyncMarks marks;
+  private final ResyncMarks marks;
   private final LevelRules rules;
 
-  public Resyncs(PendingJobs jobs, SyncMarks marks, LevelRules rules) {
+  public Resyncs(PendingJobs jobs, ResyncMarks marks, LevelRules rules) {
     this.jobs = jobs;
     this.marks = marks;
     this.rules = rules;
@@ -25,7 +25,7 @@ public final class Resyncs {
 
   /** Lets the following items mark their leases, if a sweep may read the marks. */
   public void startMarkingIfNeeded(SourceRecord source) {
-    if (rules.storesMarks() && !source.isNew() && SyncMarks.areNeeded(source.view(), jobs)) {
+    if (rules.storesMarks() && !source.isNew() && ResyncMarks.areNeeded(source.view(), jobs)) {
       marks.start(source.id());
     }
   }
@@ -52,7 +52,7 @@ public final class Resyncs {
               || (rules.countsLeases() && counts.areAllMarked(source.id()));
       startSweep(feeder, omitsNothing, followsTakeover);
       startMarkingIfNeeded(source);
-    } else if (rules.storesMarks() && !SyncMarks.areNeeded(source.view(), jobs)) {
+    } else if (rules.storesMarks() && !ResyncMarks.areNeeded(source.view(), jobs)) {
       marks.stop(source.id());
     }
     return true;
@@ -91,7 +91,7 @@ public final class Resyncs {
 
   private boolean outlastsResync(Job job, FeederRecord feeder) {
     boolean isRepaired =
-        job.getSweep().getAwaitsRepair() && feeder.isLive() && !feeder.awaitsRepair();
+        job.getSweep().getAwaitsRepair() && feeder.followsServer() && !feeder.awaitsRepair();
     return rules.keepsHolds() && SweepHolds.isHold(job) && !isRepaired;
   }
 

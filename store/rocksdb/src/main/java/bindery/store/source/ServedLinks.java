@@ -73,6 +73,6 @@ final class ServedLinks {
         .leases()
         .values()
         .stream()
-        .filter(lease -> lease.isHeldBy(source));
+        .filter(lease -> lease.hasSource(source));
   }
 }

@@ -45,7 +45,7 @@ public record SourceActivity(long followedFrom, long lastContact, long removedAt
           .filter(time -> time != 0)
           .forEach(followed);
     }
-    boolean isFollowed = SourceMode.isLongRunning(source) || SourceMode.hasLiveFeeder(source);
+    boolean isFollowed = SourceMode.isLongRunning(source) || SourceMode.hasFollowingFeeder(source);
     return new SourceActivity(
         isFollowed ? earliest(followed) : Long.MAX_VALUE,
         DhcpTime.ofUnixMillis(lastContactMillis(source)),

@@ -59,7 +59,7 @@ public sealed class SourceGapLog permits Level5GapLog {
 
   /** Closes the open gaps of a feeder that is being removed. */
   void onFeederRemoved(SourceOrBuilder source, FeederOrBuilder feeder) {
-    if (SourceMode.isLive(feeder)) {
+    if (SourceMode.followsServer(feeder)) {
       addUncovered(source, feeder.getCoverageOrBuilder().getAccountedUntil(), now);
     }
     if (feeder.getMissingSince() != 0) {
@@ -69,7 +69,7 @@ public sealed class SourceGapLog permits Level5GapLog {
 
   /** Closes all gaps of a source that is being removed, and records its removal. */
   public void onRemoved(Source source) {
-    if (!SourceMode.hasLiveFeeder(source)) {
+    if (!SourceMode.hasFollowingFeeder(source)) {
       addUncovered(source, source.getUncoveredSince(), now);
     }
     source.getFeedersList().forEach(feeder -> onFeederRemoved(source, feeder));

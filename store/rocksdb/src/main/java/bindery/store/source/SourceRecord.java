@@ -46,10 +46,10 @@ import org.jspecify.annotations.Nullable;
  *       feeder has a higher generation.
  *   <li><b>Contact:</b> {@code follows} and {@code long_running} say that a feeder should be
  *       running, and {@code last_item_millis} when one last sent an item other than a confirmation;
- *       see {@link SourceLiveness}. Invariant: the flags are never cleared. A guest sets only
- *       {@code last_guest_exchange}.
- *   <li><b>Feeders:</b> {@code feeders}, and {@code uncovered_since} for the time without a live
- *       one. Invariant: names and ids are unique.
+ *       see {@link SourceSilence}. Invariant: the flags are never cleared. A guest sets only {@code
+ *       last_guest_exchange}.
+ *   <li><b>Feeders:</b> {@code feeders}, and {@code uncovered_since} for the time without a
+ *       following one. Invariant: names and ids are unique.
  *   <li><b>Diagnostics:</b> {@code skew_millis} and {@code ahead}. No rule reads them.
  * </ul>
  *
@@ -158,9 +158,9 @@ public final class SourceRecord {
     return Guests.existIn(row);
   }
 
-  /** Returns true if a feeder other than this one is live, as in a pair of servers. */
-  public boolean hasLiveFeederBesides(FeederRecord feeder) {
-    return feeders.stream().anyMatch(other -> other.isLive() && other.id() != feeder.id());
+  /** Returns true if a feeder other than this one follows its server, as in a pair of servers. */
+  public boolean hasFollowingFeederBesides(FeederRecord feeder) {
+    return feeders.stream().anyMatch(other -> other.followsServer() && other.id() != feeder.id());
   }
 
   FeederRecord addFeeder(String name) {
@@ -174,7 +174,7 @@ public final class SourceRecord {
   void removeFeeder(FeederRecord feeder) {
     if (table.rules.tracksCoverage()) {
       table.gaps.onFeederRemoved(row, feeder.view());
-      if (feeder.isLive()) {
+      if (feeder.followsServer()) {
         row.setUncoveredSince(table.time.unixSeconds());
       }
     }

@@ -12,24 +12,24 @@ import java.util.Optional;
 /**
  * Determines which leases are on hold: a resync omitted them, its sweep waits for approval, and
  * their source has not reported them since. No list of them is stored, because their generations
- * and {@link SyncMarks} show it. Serves one log entry.
+ * and {@link ResyncMarks} show it. Serves one log entry.
  *
  * <p>A hold is <i>monitored</i> from the start of its first check, which needs level 9. Only then
  * may its leases end without approval.
  */
 public final class SweepHolds {
   private final PendingJobs jobs;
-  private final SyncMarks marks;
+  private final ResyncMarks marks;
 
   /** Creates a view that follows the entry's changes to the jobs and marks. */
-  public SweepHolds(PendingJobs jobs, SyncMarks marks) {
+  public SweepHolds(PendingJobs jobs, ResyncMarks marks) {
     this.jobs = jobs;
     this.marks = marks;
   }
 
   /** Creates a view of the stored state. */
   public SweepHolds(RowReader reader) {
-    this(new PendingJobs(reader), new SyncMarks(reader));
+    this(new PendingJobs(reader), new ResyncMarks(reader));
   }
 
   public static boolean isHold(Job job) {
@@ -70,24 +70,24 @@ public final class SweepHolds {
             .anyMatch(each -> each.id() == source && each.generation() < generation);
   }
 
-  private static boolean isHeldOrApproved(Job job) {
+  private static boolean isOnHoldOrApproved(Job job) {
     return isHold(job) || job.getSweep().getIsApproved();
   }
 
-  public boolean isAnyHeldOrApproved() {
-    return jobs.find(SweepHolds::isHeldOrApproved).isPresent();
+  public boolean isAnyOnHoldOrApproved() {
+    return jobs.find(SweepHolds::isOnHoldOrApproved).isPresent();
   }
 
   /** Returns the source's oldest sweep that is on hold, or was until its approval. */
-  public Optional<Job> findHeldOrApproved(int source) {
-    return jobs.find(job -> isHeldOrApproved(job) && job.getSweep().getSourceId() == source);
+  public Optional<Job> findOnHoldOrApproved(int source) {
+    return jobs.find(job -> isOnHoldOrApproved(job) && job.getSweep().getSourceId() == source);
   }
 
   /** Returns the oldest such sweep that would remove this source from a lease. */
-  public Optional<Job> findHeldOrApproved(LeaseSource source, LeaseKey lease) {
+  public Optional<Job> findOnHoldOrApproved(LeaseSource source, LeaseKey lease) {
     return jobs.find(
         job ->
-            isHeldOrApproved(job)
+            isOnHoldOrApproved(job)
                 && job.getSweep().getSourceId() == source.id()
                 && isOmitted(source, lease, job));
   }

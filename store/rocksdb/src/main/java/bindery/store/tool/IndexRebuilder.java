@@ -12,8 +12,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import bindery.store.source.CarriedIdTracker;
 import java.util.Arrays;
@@ -67,11 +67,11 @@ final class IndexRebuilder {
     RowRewriter.rewrite(database, family, KeyRange.ALL, visitor);
   }
 
-  /** Returns empty if the lease row names an owner, or is unreadable. */
+  /** Returns empty if the lease row names a binding, or is unreadable. */
   private static Optional<byte[]> expiryKeyOfTombstone(byte[] key, byte[] row) {
     try {
       var lease = Keys.parseLease(key);
-      return Optional.ofNullable(LeaseOwnerRow.decode(row).tombstone())
+      return Optional.ofNullable(LeaseRow.decode(row).tombstone())
           .map(Tombstone::retainedFrom)
           .map(time -> Keys.expiry(time, Keys.space(key), lease));
     } catch (StoreException e) {
@@ -109,8 +109,8 @@ final class IndexRebuilder {
       batch.put(ColumnFamily.REMOTE, Keys.remote(space, remote, key));
     }
     for (LeaseRecord lease : binding.leases().values()) {
-      LeaseOwnerRow owner = LeaseOwnerRow.ownedBy(key, storesSource ? lease.onlySource() : 0);
-      batch.put(ColumnFamily.LEASE, Keys.lease(space, lease.key()), owner.encode());
+      LeaseRow leaseRow = LeaseRow.boundTo(key, storesSource ? lease.onlySource() : 0);
+      batch.put(ColumnFamily.LEASE, Keys.lease(space, lease.key()), leaseRow.encode());
     }
     carried.track(binding);
     carried.writeTo(batch);

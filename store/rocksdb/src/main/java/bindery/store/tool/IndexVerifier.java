@@ -11,7 +11,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +33,7 @@ final class IndexVerifier {
     this.hasher = hasher;
   }
 
-  void verify(long relay, long remote, long client, long owned, long scheduled) {
+  void verify(long relay, long remote, long client, long bound, long scheduled) {
     if (count(ColumnFamily.RELAY) != relay) {
       reportErrors(ColumnFamily.RELAY, this::checkRelayRow);
     }
@@ -43,12 +43,12 @@ final class IndexVerifier {
     if (count(ColumnFamily.CLIENT) != client) {
       reportErrors(ColumnFamily.CLIENT, this::checkClientRow);
     }
-    verifyLeases(owned, scheduled);
+    verifyLeases(bound, scheduled);
   }
 
   // Tombstones can only be found through their rows in the lease column family.
-  private void verifyLeases(long owned, long scheduled) {
-    long ownedRows = 0;
+  private void verifyLeases(long bound, long scheduled) {
+    long boundRows = 0;
     long tombstones = 0;
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LEASE)) {
       while (scan.next()) {
@@ -56,9 +56,9 @@ final class IndexVerifier {
         byte[] row = scan.copyValue();
         try {
           LeaseKey lease = Keys.parseLease(key);
-          Tombstone tombstone = LeaseOwnerRow.decode(row).tombstone();
+          Tombstone tombstone = LeaseRow.decode(row).tombstone();
           if (tombstone == null) {
-            ownedRows++;
+            boundRows++;
             continue;
           }
           hasher.add(Keys.space(key), lease, tombstone);
@@ -77,7 +77,7 @@ final class IndexVerifier {
         }
       }
     }
-    if (ownedRows != owned) {
+    if (boundRows != bound) {
       reportErrors(ColumnFamily.LEASE, this::checkLeaseRow);
     }
     if (count(ColumnFamily.EXPIRY) != scheduled + tombstones) {
@@ -151,11 +151,11 @@ final class IndexVerifier {
 
   private @Nullable String checkLeaseRow(byte[] key) {
     byte[] row = reader.get(ColumnFamily.LEASE, key);
-    BindingKey owner = row == null ? null : LeaseOwnerRow.decode(row).owner();
-    if (owner == null) {
+    BindingKey bindingKey = row == null ? null : LeaseRow.decode(row).binding();
+    if (bindingKey == null) {
       return null;
     }
-    BindingRecord binding = readBinding(owner);
+    BindingRecord binding = readBinding(bindingKey);
     LeaseKey lease = Keys.parseLease(key);
     boolean matches =
         binding != null
@@ -163,7 +163,7 @@ final class IndexVerifier {
             && binding.leases().containsKey(lease);
     return matches
         ? null
-        : "lease " + lease + " is missing from the binding of its owner, " + owner;
+        : "lease " + lease + " is missing from the binding of its owner, " + bindingKey;
   }
 
   private @Nullable String checkExpiryRow(byte[] key) {
@@ -181,7 +181,7 @@ final class IndexVerifier {
       return "refers to neither a binding nor a tombstone";
     }
     byte[] row = reader.get(ColumnFamily.LEASE, Keys.lease(parsed.space(), lease));
-    Tombstone tombstone = row == null ? null : LeaseOwnerRow.decode(row).tombstone();
+    Tombstone tombstone = row == null ? null : LeaseRow.decode(row).tombstone();
     boolean ended = tombstone != null && tombstone.retainedFrom() == parsed.time();
     return ended ? null : "no tombstone of " + lease + " has this end time";
   }

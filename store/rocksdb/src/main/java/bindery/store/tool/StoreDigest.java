@@ -11,7 +11,7 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
@@ -74,8 +74,7 @@ public record StoreDigest(
       try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.LEASE)) {
         while (next(scan)) {
           byte[] row = scan.copyValue();
-          Tombstone tombstone =
-              LeaseOwnerRow.isOwned(row) ? null : LeaseOwnerRow.decode(row).tombstone();
+          Tombstone tombstone = LeaseRow.hasBinding(row) ? null : LeaseRow.decode(row).tombstone();
           if (tombstone != null) {
             byte[] key = scan.copyKey();
             hash.add(Keys.space(key), Keys.parseLease(key), tombstone);

@@ -21,8 +21,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -193,16 +193,16 @@ public final class StoreVerifier {
       errors.add(binding.key() + ": missing from the lease index for " + lease);
       return;
     }
-    LeaseOwnerRow decoded = LeaseOwnerRow.decode(row);
+    LeaseRow decoded = LeaseRow.decode(row);
     if (decoded.source() != 0 && decoded.source() != stored.onlySource()) {
       errors.add(binding.key() + ": holds " + lease + ", but the lease index names another source");
     }
-    BindingKey owner = decoded.owner();
-    if (owner == null) {
+    BindingKey bindingKey = decoded.binding();
+    if (bindingKey == null) {
       errors.add(binding.key() + ": holds " + lease + ", but the lease index records it as ended");
-    } else if (!owner.equals(binding.key())) {
+    } else if (!bindingKey.equals(binding.key())) {
       errors.add(
-          binding.key() + ": holds " + lease + ", but the lease index assigns it to " + owner);
+          binding.key() + ": holds " + lease + ", but the lease index assigns it to " + bindingKey);
     } else {
       ownedRows++;
     }

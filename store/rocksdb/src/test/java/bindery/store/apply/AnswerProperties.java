@@ -30,25 +30,25 @@ import java.util.function.Predicate;
  * Reads the answers of one snapshot as a requestor gets them, and checks that all query types
  * agree.
  */
-final class AnswerProperties {
+public final class AnswerProperties {
   private final StoreView view;
   private final long now;
   private final Map<LeaseKey, Answered> all;
 
   /** Describes a lease in an answer. The lifetimes are the remaining seconds. */
-  record Answered(BindingKey binding, long preferred, long valid) {}
+  public record Answered(BindingKey binding, long preferred, long valid) {}
 
-  AnswerProperties(StoreView view) {
+  public AnswerProperties(StoreView view) {
     this.view = view;
     now = view.clusterTime().second();
     all = query(new BindingSelector.All(List.of()));
   }
 
-  Map<LeaseKey, Answered> leases() {
+  public Map<LeaseKey, Answered> leases() {
     return all;
   }
 
-  void checkQueriesAgree() {
+  public void checkQueriesAgree() {
     Map<BindingKey, BindingState> states = new HashMap<>();
     all.values()
         .forEach(

@@ -40,8 +40,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -174,7 +174,7 @@ public final class ApplyFixture implements AutoCloseable {
 
   // Sessions.
 
-  Result open(String source, String feeder, long epoch) {
+  public Result open(String source, String feeder, long epoch) {
     return apply(
         Command.newBuilder()
             .setOpenSession(
@@ -245,7 +245,7 @@ public final class ApplyFixture implements AutoCloseable {
     }
   }
 
-  static Item item(Exchange.Builder exchange) {
+  public static Item item(Exchange.Builder exchange) {
     return Item.newBuilder().setExchange(exchange).build();
   }
 
@@ -259,7 +259,7 @@ public final class ApplyFixture implements AutoCloseable {
     return link;
   }
 
-  static Prefix prefix(String text) {
+  public static Prefix prefix(String text) {
     Ipv6Prefix prefix = Ipv6Prefix.parse(text);
     return Prefix.newBuilder()
         .setAddress(toByteString(prefix.address()))
@@ -271,11 +271,11 @@ public final class ApplyFixture implements AutoCloseable {
     return SourceSubnet.newBuilder().setSource(source).setSubnetId(id).build();
   }
 
-  static ByteString toByteString(Ipv6Address address) {
+  public static ByteString toByteString(Ipv6Address address) {
     return ByteString.copyFrom(address.toArray());
   }
 
-  static ByteString toByteString(String address) {
+  public static ByteString toByteString(String address) {
     return toByteString(Ipv6Address.parse(address));
   }
 
@@ -283,7 +283,7 @@ public final class ApplyFixture implements AutoCloseable {
     return apply(Command.newBuilder().setPutLink(PutLink.newBuilder().setLink(link)));
   }
 
-  Result deleteLink(String name) {
+  public Result deleteLink(String name) {
     return apply(Command.newBuilder().setDeleteLink(DeleteLink.newBuilder().setName(name)));
   }
 
@@ -294,7 +294,7 @@ public final class ApplyFixture implements AutoCloseable {
 
   // Jobs.
 
-  Result step(long job, ByteString cursor) {
+  public Result step(long job, ByteString cursor) {
     return apply(Command.newBuilder().setStep(Step.newBuilder().setJob(job).setCursor(cursor)));
   }
 
@@ -344,13 +344,13 @@ public final class ApplyFixture implements AutoCloseable {
   }
 
   /** Returns the keys that a selector matches at cluster time, in cursor order. */
-  List<BindingKey> find(BindingSelector selector) {
+  public List<BindingKey> find(BindingSelector selector) {
     try (StoreView view = store.view()) {
       return find(view, selector);
     }
   }
 
-  static List<BindingKey> find(StoreView view, BindingSelector selector) {
+  public static List<BindingKey> find(StoreView view, BindingSelector selector) {
     List<BindingKey> found = new ArrayList<>();
     try (BindingCursor cursor =
         view.scan(selector, false, DhcpTime.ofUnixMillis(view.clusterTimeMillis()))) {
@@ -377,11 +377,11 @@ public final class ApplyFixture implements AutoCloseable {
   /** Returns the binding that has this lease, even if it has expired. */
   public Optional<BindingRecord> bindingOf(LeaseKey lease) {
     try (StoreView view = store.view()) {
-      return leaseRow(view, lease).map(LeaseOwnerRow::owner).flatMap(key -> binding(view, key));
+      return leaseRow(view, lease).map(LeaseRow::binding).flatMap(key -> binding(view, key));
     }
   }
 
-  static Optional<BindingRecord> binding(StoreView view, BindingKey key) {
+  public static Optional<BindingRecord> binding(StoreView view, BindingKey key) {
     PinnedSnapshot pinned = view.pin();
     try {
       return Optional.ofNullable(pinned.reader().get(ColumnFamily.BINDING, key.toBytes()))
@@ -391,21 +391,21 @@ public final class ApplyFixture implements AutoCloseable {
     }
   }
 
-  LeaseRecord lease(int link, Duid client, LeaseKey key) {
+  public LeaseRecord lease(int link, Duid client, LeaseKey key) {
     return binding(link, client).map(stored -> stored.leases().get(key)).orElseThrow();
   }
 
   public Optional<Tombstone> tombstone(LeaseKey key) {
     try (StoreView view = store.view()) {
-      return leaseRow(view, key).map(LeaseOwnerRow::tombstone);
+      return leaseRow(view, key).map(LeaseRow::tombstone);
     }
   }
 
-  static Optional<LeaseOwnerRow> leaseRow(StoreView view, LeaseKey key) {
+  public static Optional<LeaseRow> leaseRow(StoreView view, LeaseKey key) {
     PinnedSnapshot pinned = view.pin();
     try {
       return Optional.ofNullable(pinned.reader().get(ColumnFamily.LEASE, Keys.lease(0, key)))
-          .map(LeaseOwnerRow::decode);
+          .map(LeaseRow::decode);
     } finally {
       pinned.release();
     }

@@ -20,8 +20,8 @@ import bindery.store.model.LinkHint;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.EncodedClientData;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.LeaseSource;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -249,7 +249,7 @@ public class ApplyModelTest {
   private static void assertTombstone(StoreView view, ApplyModel model, LeaseKey key, Names names) {
     ApplyModelState.ModelTombstone actual =
         ApplyFixture.leaseRow(view, key)
-            .map(LeaseOwnerRow::tombstone)
+            .map(LeaseRow::tombstone)
             .map(
                 tombstone ->
                     new ApplyModelState.ModelTombstone(

@@ -158,7 +158,7 @@ final class ChangeListenerTest implements ChangeListener {
 
     assertThat(received).isEmpty();
     try (StoreView view = cluster.view()) {
-      assertThat(view.holder(FIRST)).isEmpty();
+      assertThat(view.bindingOf(FIRST)).isEmpty();
     }
   }
 

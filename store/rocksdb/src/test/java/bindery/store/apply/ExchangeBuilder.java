@@ -11,8 +11,8 @@ import com.google.protobuf.ByteString;
 
 /** Builds a log exchange for a test. Times are seconds after {@link ApplyFixture#START}. */
 public final class ExchangeBuilder {
-  static final int PREFERRED = 500_000;
-  static final int VALID = 1_000_000;
+  public static final int PREFERRED = 500_000;
+  public static final int VALID = 1_000_000;
 
   private final Exchange.Builder exchange = Exchange.newBuilder();
   private final long clt;
@@ -28,7 +28,7 @@ public final class ExchangeBuilder {
     return builder;
   }
 
-  static ExchangeBuilder withoutClient(long clt) {
+  public static ExchangeBuilder withoutClient(long clt) {
     return new ExchangeBuilder(clt);
   }
 
@@ -102,12 +102,12 @@ public final class ExchangeBuilder {
     return this;
   }
 
-  ExchangeBuilder register(LeaseKey key) {
+  public ExchangeBuilder register(LeaseKey key) {
     put(key).exchange.getLeasesBuilder(exchange.getLeasesCount() - 1).setRegistered(true);
     return this;
   }
 
-  ExchangeBuilder link(String name) {
+  public ExchangeBuilder link(String name) {
     exchange.setLink(name);
     return this;
   }
@@ -148,24 +148,24 @@ public final class ExchangeBuilder {
     return this;
   }
 
-  ExchangeBuilder remote(RemoteId id) {
+  public ExchangeBuilder remote(RemoteId id) {
     exchange.addRemoteIds(ByteString.copyFrom(id.octets().toArray()));
     return this;
   }
 
-  ExchangeBuilder options(String data) {
+  public ExchangeBuilder options(String data) {
     exchange.setOptions(option(data));
     return this;
   }
 
   /** Encodes option 39 with this data. */
-  static ByteString option(String data) {
+  public static ByteString option(String data) {
     ByteString bytes = ByteString.copyFromUtf8(data);
     byte[] head = {0, 39, 0, (byte) bytes.size()};
     return ByteString.copyFrom(head).concat(bytes);
   }
 
-  Exchange build() {
+  public Exchange build() {
     return exchange.build();
   }
 

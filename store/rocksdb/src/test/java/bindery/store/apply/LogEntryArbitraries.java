@@ -40,7 +40,7 @@ public final class LogEntryArbitraries {
       List.of(new FeederName("kea", "a"), new FeederName("kea", "b"), new FeederName("isc", "a"));
   static final List<Duid> CLIENTS =
       List.of(StoreSamples.client(1), StoreSamples.client(2), StoreSamples.client(3));
-  static final List<Duid> RELAYS =
+  public static final List<Duid> RELAYS =
       List.of(Duid.parse("00:02:00:00:ab:cd:01"), Duid.parse("00:02:00:00:ab:cd:02"));
   static final List<RemoteId> REMOTES =
       List.of(RemoteId.parse("32473:01"), RemoteId.parse("32474:01"), RemoteId.parse("32473:0101"));
@@ -134,7 +134,7 @@ public final class LogEntryArbitraries {
         "Remove[" + source + "]");
   }
 
-  static Command.Builder barrier() {
+  public static Command.Builder barrier() {
     return Command.newBuilder().setBarrier(Barrier.getDefaultInstance());
   }
 

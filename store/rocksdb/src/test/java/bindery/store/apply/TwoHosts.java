@@ -25,17 +25,17 @@ import java.util.stream.IntStream;
 /**
  * Holds a store with one source, whose owner has reported and confirmed the leases of four clients.
  */
-final class TwoHosts implements AutoCloseable {
-  static final long GRANTED = NOW - 100;
+public final class TwoHosts implements AutoCloseable {
+  public static final long GRANTED = NOW - 100;
 
-  final ApplyFixture store;
-  final Feed owner;
+  public final ApplyFixture store;
+  public final Feed owner;
 
-  TwoHosts(Path directory) {
+  public TwoHosts(Path directory) {
     this(directory, Schema.LEVEL_SUPPORTED);
   }
 
-  TwoHosts(Path directory, int level) {
+  public TwoHosts(Path directory, int level) {
     store = new ApplyFixture(directory);
     store.replayAt(level);
     owner = store.feed(session("a"));
@@ -44,37 +44,37 @@ final class TwoHosts implements AutoCloseable {
     store.setNow(NOW + 10);
   }
 
-  static OpenSession.Builder session(String feeder) {
+  public static OpenSession.Builder session(String feeder) {
     return OpenSession.newBuilder().setSource("kea").setFeeder(feeder).setLongRunning(true);
   }
 
-  static LeaseKey lease(int number) {
+  public static LeaseKey lease(int number) {
     return StoreSamples.prefix("3fff:1:0:%x00::/56".formatted(number + 1));
   }
 
   /** Begins an exchange that is Kea's current state. */
-  static ExchangeBuilder at(int client, long cltt) {
+  public static ExchangeBuilder at(int client, long cltt) {
     return ExchangeBuilder.of(StoreSamples.client(client), cltt).fromKea().current();
   }
 
-  static ExchangeBuilder put(int client, long cltt) {
+  public static ExchangeBuilder put(int client, long cltt) {
     return at(client, cltt).put(lease(client), 1_000, 1_000);
   }
 
-  Feed guest() {
+  public Feed guest() {
     return store.feed(session("guest").setGuestOf("a"));
   }
 
-  Feed otherSource() {
+  public Feed otherSource() {
     return store.feed(session("a").setSource("successor"));
   }
 
-  Feed takeOver() {
+  public Feed takeOver() {
     return store.feed(session("a").setTakesOver(true).setFormerGuest("guest"));
   }
 
   /** Runs a complete resync with the first grants of these clients, and its sweep. */
-  void resync(Feed feed, int... clients) {
+  public void resync(Feed feed, int... clients) {
     feed.send(BEGIN_SYNC);
     IntStream.of(clients).forEach(client -> feed.send(put(client, GRANTED).copy()));
     feed.send(END_SYNC);
@@ -82,41 +82,41 @@ final class TwoHosts implements AutoCloseable {
   }
 
   /** Returns the clients that have the lease with their own number. */
-  List<Integer> served() {
+  public List<Integer> served() {
     return IntStream.range(0, 10).filter(client -> holds(client, lease(client))).boxed().toList();
   }
 
-  boolean holds(int client, LeaseKey lease) {
+  public boolean holds(int client, LeaseKey lease) {
     return store
         .bindingOf(lease)
         .filter(binding -> binding.client().equals(StoreSamples.client(client)))
         .isPresent();
   }
 
-  long granted(int client) {
+  public long granted(int client) {
     return store.bindingOf(lease(client)).orElseThrow().indexedLease(lease(client)).granted()
         - ApplyFixture.storeTime(0);
   }
 
-  long onHold() {
+  public long onHold() {
     return store.jobs().stream()
         .filter(SweepHolds::isHold)
         .mapToLong(job -> job.getSweep().getGoing())
         .sum();
   }
 
-  void removeFeeder(String name) {
+  public void removeFeeder(String name) {
     store.apply(
         Command.newBuilder()
             .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("kea").setFeeder(name)));
   }
 
-  void acceptSweep() {
+  public void acceptSweep() {
     store.apply(Command.newBuilder().setAcceptSweep(AcceptSweep.newBuilder().setSource("kea")));
     store.stepAll();
   }
 
-  Source source() {
+  public Source source() {
     try (StoreView view = store.view()) {
       return view.sources().get(0);
     }

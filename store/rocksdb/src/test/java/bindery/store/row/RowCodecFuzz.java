@@ -91,17 +91,16 @@ public final class RowCodecFuzz {
   }
 
   private static void fuzzLease(byte[] row) {
-    LeaseOwnerRow lease;
+    LeaseRow lease;
     try {
-      lease = LeaseOwnerRow.decode(row);
+      lease = LeaseRow.decode(row);
     } catch (StoreException e) {
       checkMessage(e);
       return;
     }
     check(
-        LeaseOwnerRow.decode(lease.encode(true)).equals(lease),
-        "the lease differs after a round trip");
-    check(LeaseOwnerRow.isOwned(row) == (lease.owner() != null), "owned or not: " + lease);
+        LeaseRow.decode(lease.encode(true)).equals(lease), "the lease differs after a round trip");
+    check(LeaseRow.hasBinding(row) == (lease.binding() != null), "owned or not: " + lease);
   }
 
   private static void fuzzClientData(byte[] row) {

@@ -38,16 +38,16 @@ class RowEncodingTest {
       @ForAll int feeder,
       @ForAll long sequence,
       @ForAll long end) {
-    LeaseOwnerRow row = LeaseOwnerRow.ended(new Tombstone(client, cltt, feeder, sequence, end));
-    assertThat(LeaseOwnerRow.decode(row.encode())).isEqualTo(row);
-    assertThat(LeaseOwnerRow.isOwned(row.encode())).isFalse();
+    LeaseRow row = LeaseRow.ended(new Tombstone(client, cltt, feeder, sequence, end));
+    assertThat(LeaseRow.decode(row.encode())).isEqualTo(row);
+    assertThat(LeaseRow.hasBinding(row.encode())).isFalse();
   }
 
   @Property
   void leaseRow_anyBytes_decodesOrThrowsStoreException(@ForAll byte[] bytes) {
     try {
-      LeaseOwnerRow row = LeaseOwnerRow.decode(bytes);
-      assertThat(row.owner() == null).isNotEqualTo(row.tombstone() == null);
+      LeaseRow row = LeaseRow.decode(bytes);
+      assertThat(row.binding() == null).isNotEqualTo(row.tombstone() == null);
     } catch (StoreException e) {
       assertThat(e.getMessage()).isNotEmpty();
     }
@@ -55,28 +55,27 @@ class RowEncodingTest {
 
   @Example
   void leaseRow_workedExamples_areTheDocumentedHex() {
-    LeaseOwnerRow owned = LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.CLIENT), 0);
+    LeaseRow owned = LeaseRow.boundTo(new BindingKey(7, StoreSamples.CLIENT), 0);
     assertHex(owned.encode(), "01 01 00000007 000300010a0b0c0d0e0f");
-    assertThat(LeaseOwnerRow.decode(owned.encode())).isEqualTo(owned);
-    assertThat(LeaseOwnerRow.isOwned(owned.encode())).isTrue();
-    LeaseOwnerRow withSource = LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.CLIENT), 2);
+    assertThat(LeaseRow.decode(owned.encode())).isEqualTo(owned);
+    assertThat(LeaseRow.hasBinding(owned.encode())).isTrue();
+    LeaseRow withSource = LeaseRow.boundTo(new BindingKey(7, StoreSamples.CLIENT), 2);
     assertHex(withSource.encode(), "03 01 02 00000007 000300010a0b0c0d0e0f");
-    assertThat(LeaseOwnerRow.decode(withSource.encode())).isEqualTo(withSource);
-    assertThat(LeaseOwnerRow.isOwned(withSource.encode())).isTrue();
+    assertThat(LeaseRow.decode(withSource.encode())).isEqualTo(withSource);
+    assertThat(LeaseRow.hasBinding(withSource.encode())).isTrue();
     assertHex(
-        LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(false),
-        "01 02 00 14 03 05 28");
+        LeaseRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(false), "01 02 00 14 03 05 28");
     FormerBinding former = new FormerBinding(7, List.of(), List.of(), Bytes.EMPTY);
-    LeaseOwnerRow withFormer = LeaseOwnerRow.ended(new Tombstone(null, 10, 3, 5, 20, null, former));
+    LeaseRow withFormer = LeaseRow.ended(new Tombstone(null, 10, 3, 5, 20, null, former));
     assertHex(withFormer.encode(true), "02 02 00 14 03 05 28 07 00 00");
     assertHex(withFormer.encode(), "01 02 00 14 03 05 28");
-    assertThat(LeaseOwnerRow.decode(withFormer.encode(true))).isEqualTo(withFormer);
+    assertThat(LeaseRow.decode(withFormer.encode(true))).isEqualTo(withFormer);
     byte[] ownedInFormat2 = owned.encode();
     ownedInFormat2[0] = 2;
-    assertThatThrownBy(() -> LeaseOwnerRow.decode(ownedInFormat2))
+    assertThatThrownBy(() -> LeaseRow.decode(ownedInFormat2))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("an owner in format 2");
-    assertThatIllegalArgumentException().isThrownBy(() -> new LeaseOwnerRow(null, 0, null));
+    assertThatIllegalArgumentException().isThrownBy(() -> new LeaseRow(null, 0, null));
   }
 
   @Example

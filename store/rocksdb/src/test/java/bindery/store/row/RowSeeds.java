@@ -40,10 +40,10 @@ public final class RowSeeds {
     return List.of(
         seed(0, row),
         seed(2, row),
-        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 0).encode(false)),
-        seed(1, LeaseOwnerRow.ownedBy(binding.key(), 300).encode(false)),
-        seed(1, LeaseOwnerRow.ended(explicit).encode(false)),
-        seed(1, LeaseOwnerRow.ended(inferred).encode(true)));
+        seed(1, LeaseRow.boundTo(binding.key(), 0).encode(false)),
+        seed(1, LeaseRow.boundTo(binding.key(), 300).encode(false)),
+        seed(1, LeaseRow.ended(explicit).encode(false)),
+        seed(1, LeaseRow.ended(inferred).encode(true)));
   }
 
   private static LeaseRecord lease(LeaseKey.Kind kind, String prefix, long end) {

@@ -19,8 +19,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -299,8 +299,7 @@ class BindingCursorTest {
             batch.put(
                 ColumnFamily.LEASE,
                 Keys.lease(0, tombstoned),
-                LeaseOwnerRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1))
-                    .encode(false));
+                LeaseRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1)).encode(false));
           });
       try (StoreView view = fixture.view()) {
         for (String text : List.of("2001:db8::1", "2001:db8::2", "2001:db8::4")) {
@@ -385,9 +384,7 @@ class BindingCursorTest {
           batch -> {
             batch.put(ColumnFamily.REMOTE, Keys.remote(0, StoreSamples.REMOTE, gone));
             batch.put(
-                ColumnFamily.LEASE,
-                Keys.lease(0, lease),
-                LeaseOwnerRow.ownedBy(gone, 0).encode(false));
+                ColumnFamily.LEASE, Keys.lease(0, lease), LeaseRow.boundTo(gone, 0).encode(false));
           });
       try (StoreView view = fixture.view();
           BindingCursor cursor =

@@ -23,7 +23,7 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
 import bindery.store.row.Schema;
 import bindery.store.row.Tombstone;
@@ -160,13 +160,13 @@ final class StoreSalvageTest {
 
   @Test
   void tombstoneOrGarbageForAHeldLease_losesToTheBinding() {
-    byte[] ended = LeaseOwnerRow.ended(new Tombstone(null, 5, 1, 1, 20)).encode();
+    byte[] ended = LeaseRow.ended(new Tombstone(null, 5, 1, 1, 20)).encode();
     for (byte[] wrong : List.of(ended, GARBAGE)) {
       assertUndone(
           ColumnFamily.LEASE,
           KeyRange.ALL,
           (key, row, batch) ->
-              batch.put(ColumnFamily.LEASE, key, LeaseOwnerRow.isOwned(row) ? wrong : row));
+              batch.put(ColumnFamily.LEASE, key, LeaseRow.hasBinding(row) ? wrong : row));
     }
   }
 

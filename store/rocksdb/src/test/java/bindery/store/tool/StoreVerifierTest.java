@@ -19,7 +19,7 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
 import bindery.store.row.Tombstone;
 import com.google.protobuf.ByteString;
@@ -62,9 +62,7 @@ class StoreVerifierTest {
         MetaRowCodec.encodeApplied(new AppliedIndex(1, 9)));
     Tombstone tombstone = new Tombstone(StoreSamples.CLIENT, 5, 1, 1, 20);
     batch.put(
-        ColumnFamily.LEASE,
-        Keys.lease(0, TOMBSTONED),
-        LeaseOwnerRow.ended(tombstone).encode(false));
+        ColumnFamily.LEASE, Keys.lease(0, TOMBSTONED), LeaseRow.ended(tombstone).encode(false));
     batch.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, TOMBSTONED));
     Link link = Link.newBuilder().setId(7).setName("edge").build();
     batch.put(ColumnFamily.LINK, Keys.link(7), MetaRowCodec.encodeMessage(link));
@@ -166,7 +164,7 @@ class StoreVerifierTest {
 
   @Test
   void verify_leaseRowWithAnotherSource_reportsIt() {
-    byte[] row = LeaseOwnerRow.ownedBy(KEY, 99).encode(false);
+    byte[] row = LeaseRow.boundTo(KEY, 99).encode(false);
 
     assertThat(verify(b -> b.put(ColumnFamily.LEASE, Keys.lease(0, ADDRESS), row)).errors())
         .singleElement()
@@ -186,7 +184,7 @@ class StoreVerifierTest {
                 b.put(
                     ColumnFamily.LEASE,
                     Keys.lease(0, StoreSamples.address("2001:db8::2")),
-                    LeaseOwnerRow.ownedBy(KEY, 0).encode(false)),
+                    LeaseRow.boundTo(KEY, 0).encode(false)),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(151, KEY)),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, PREFIX)));
     List<String> labels = List.of("client", "relay", "remote", "lease", "expiry", "expiry");
@@ -220,7 +218,7 @@ class StoreVerifierTest {
                         b.put(
                             ColumnFamily.LEASE,
                             Keys.lease(0, ADDRESS),
-                            LeaseOwnerRow.ownedBy(new BindingKey(7, StoreSamples.client(1)), 0)
+                            LeaseRow.boundTo(new BindingKey(7, StoreSamples.client(1)), 0)
                                 .encode(false)))
                 .errors())
         .anyMatch(error -> error.contains("but the lease index assigns it to"));
@@ -296,7 +294,7 @@ class StoreVerifierTest {
                         b.put(
                             ColumnFamily.LEASE,
                             Keys.lease(0, TOMBSTONED),
-                            LeaseOwnerRow.ended(later).encode(false)))
+                            LeaseRow.ended(later).encode(false)))
                 .contentHash())
         .isNotEqualTo(plain.contentHash());
     Settings settings = Settings.newBuilder().setRetainEndedSeconds(60).build();

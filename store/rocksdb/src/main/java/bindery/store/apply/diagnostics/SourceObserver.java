@@ -107,7 +107,7 @@ public final class SourceObserver {
     BindingRecord binding = decision.binding();
     if (existing == null
         || binding == null
-        || existing.isHeldBy(origin.source())
+        || existing.hasSource(origin.source())
         || binding.client().equals(client)
         || !overlay.clocks().mayBeLive(existing, now)) {
       return NO_SOURCE;

@@ -10,8 +10,8 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.LeaseSource;
 import bindery.store.source.SourceRecord;
 import bindery.store.source.SweepHolds;
@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * <p>A renewal is not a later grant. A server may delegate nested prefixes on purpose, and after it
  * has lost them, the outer one may be the first that it reports again.
  *
- * <p>A live feeder's new grant also ends the prefixes inside it that a guest of its source gave to
- * other clients. They would have been refused had they come later.
+ * <p>A following feeder's new grant also ends the prefixes inside it that a guest of its source
+ * gave to other clients. They would have been refused had they come later.
  *
  * <p>A new grant ends such prefixes in the same write, within the {@link JobLimits}. {@link
  * HoldChecker} finds the rest, and those that were covered before the hold began. Serves one write.
@@ -154,20 +154,20 @@ public final class CoveredPrefixRule {
 
   /** Returns the cluster time at which a server last granted or renewed a lease on hold. */
   private long lastUse(LeaseRecord lease) {
-    long heldSince = 0;
+    long onHoldSince = 0;
     for (LeaseSource each : lease.sources()) {
       long since = holds.find(each.id()).orElseThrow().getSweep().getHold().getSince();
-      heldSince = Math.max(heldSince, DhcpTime.ofUnixSeconds(since));
+      onHoldSince = Math.max(onHoldSince, DhcpTime.ofUnixSeconds(since));
     }
     // A CLT after the start of the hold comes from a clock that was ahead.
     long cltt = overlay.clocks().toClusterTime(lease).cltt();
-    return Math.min(heldSince, Math.max(lease.since(), cltt));
+    return Math.min(onHoldSince, Math.max(lease.since(), cltt));
   }
 
   private @Nullable BindingRecord bindingOf(LeaseKey lease) {
-    LeaseOwnerRow row = overlay.lease(lease);
-    BindingKey owner = row == null ? null : row.owner();
-    return owner == null ? null : overlay.binding(owner);
+    LeaseRow row = overlay.lease(lease);
+    BindingKey bindingKey = row == null ? null : row.binding();
+    return bindingKey == null ? null : overlay.binding(bindingKey);
   }
 
   private static LeaseKey withLength(Ipv6Prefix prefix, int length) {

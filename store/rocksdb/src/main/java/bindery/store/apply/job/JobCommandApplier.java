@@ -21,9 +21,9 @@ import bindery.store.rocks.StoreSettings;
 import bindery.store.row.ColumnFamily;
 import bindery.store.source.CarriedIdTracker;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.ResyncMarks;
 import bindery.store.source.SourceTable;
 import bindery.store.source.SweepHolds;
-import bindery.store.source.SyncMarks;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,7 +63,8 @@ public final class JobCommandApplier {
     this.time = time;
     List<Source> sources = SourceTable.readStored(reader);
     LinkResolver links = new LinkResolver(topology, () -> sources, rules);
-    overlay = new Overlay(reader, rules, time, new SweepHolds(jobs, new SyncMarks(reader)), links);
+    overlay =
+        new Overlay(reader, rules, time, new SweepHolds(jobs, new ResyncMarks(reader)), links);
     stepRunner =
         new JobStepRunner(
             reader,

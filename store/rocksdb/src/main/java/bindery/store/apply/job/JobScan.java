@@ -12,8 +12,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.source.PendingJobs;
 import com.google.protobuf.ByteString;
 import java.util.Arrays;
@@ -109,7 +109,7 @@ record JobScan(ByteString cursor, int visited, int changed) {
    * to another link or client, so it cannot slip behind the cursor.
    *
    * @param source the leases that only another source holds are skipped, if their rows show it
-   * @param needsVisit selects the remaining owned leases whose binding is read and passed to the
+   * @param needsVisit selects the remaining stored leases whose binding is read and passed to the
    *     visitor
    */
   static JobScan scanLeases(
@@ -129,12 +129,12 @@ record JobScan(ByteString cursor, int visited, int changed) {
         limits,
         (key, value) -> {
           LeaseKey lease = Keys.parseLease(key);
-          LeaseOwnerRow row = LeaseOwnerRow.decode(value);
-          BindingKey owner = row.owner();
-          if (owner == null || !row.mayBeHeldBy(source) || !needsVisit.test(lease)) {
+          LeaseRow row = LeaseRow.decode(value);
+          BindingKey bindingKey = row.binding();
+          if (bindingKey == null || !row.mayHaveSource(source) || !needsVisit.test(lease)) {
             return new Cost(0, 0);
           }
-          BindingRecord binding = overlay.binding(owner);
+          BindingRecord binding = overlay.binding(bindingKey);
           LeaseRecord stored = binding.indexedLease(lease);
           overlay.upgradeLeaseRow(row, binding, stored);
           return Cost.of(binding.leases().size(), visitor.visit(binding, stored));

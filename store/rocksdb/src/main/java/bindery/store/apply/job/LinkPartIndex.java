@@ -17,13 +17,13 @@ import java.util.function.Predicate;
  * so their total cost is about linear.
  */
 final class LinkPartIndex {
-  private final NavigableMap<Ipv6Prefix, Owners> byRange = new TreeMap<>();
+  private final NavigableMap<Ipv6Prefix, LinkSet> byRange = new TreeMap<>();
   private final Set<Integer> lengths = new TreeSet<>();
-  private final Map<LinkPart, Owners> byId = new HashMap<>();
-  private final Owners withInterfaceId = new Owners();
-  private final Owners all = new Owners();
+  private final Map<LinkPart, LinkSet> byId = new HashMap<>();
+  private final LinkSet withInterfaceId = new LinkSet();
+  private final LinkSet all = new LinkSet();
   // The entries of byRange that may have unreported links.
-  private final NavigableMap<Ipv6Prefix, Owners> unreportedRanges = new TreeMap<>();
+  private final NavigableMap<Ipv6Prefix, LinkSet> unreportedRanges = new TreeMap<>();
 
   /**
    * Describes what the leases of one link may match.
@@ -33,7 +33,7 @@ final class LinkPartIndex {
    */
   record Search(int link, Collection<LinkPart> parts, boolean anyInterfaceId, boolean anything) {}
 
-  private static final class Owners {
+  private static final class LinkSet {
     private final Set<Integer> links = new HashSet<>();
     private final Set<Integer> unreported = new TreeSet<>();
 
@@ -55,20 +55,20 @@ final class LinkPartIndex {
   void add(int link, LinkPart part) {
     all.add(link);
     if (part instanceof LinkPart.Range range) {
-      Owners owners = byRange.computeIfAbsent(range.prefix(), unused -> new Owners());
-      owners.add(link);
-      unreportedRanges.put(range.prefix(), owners);
+      LinkSet links = byRange.computeIfAbsent(range.prefix(), unused -> new LinkSet());
+      links.add(link);
+      unreportedRanges.put(range.prefix(), links);
       lengths.add(range.prefix().length());
     } else if (part instanceof LinkPart.InterfaceId) {
       withInterfaceId.add(link);
     } else {
-      byId.computeIfAbsent(part, unused -> new Owners()).add(link);
+      byId.computeIfAbsent(part, unused -> new LinkSet()).add(link);
     }
   }
 
   /** Returns true if the search matches a part of another link, reported or not. */
   boolean matches(Search search) {
-    return anyMatch(search, byRange, owners -> owners.hasOtherThan(search.link()));
+    return anyMatch(search, byRange, links -> links.hasOtherThan(search.link()));
   }
 
   /** Adds the other links that the search matches. All calls must pass the same set. */
@@ -77,19 +77,19 @@ final class LinkPartIndex {
         anyMatch(
             search,
             unreportedRanges,
-            owners -> {
-              owners.report(search.link(), result);
+            links -> {
+              links.report(search.link(), result);
               return false;
             });
   }
 
   /** Returns true if a range of another link contains this one. */
   boolean isInsideOtherLink(int link, Ipv6Prefix range) {
-    return anyContaining(range, owners -> owners.hasOtherThan(link));
+    return anyContaining(range, links -> links.hasOtherThan(link));
   }
 
   private boolean anyMatch(
-      Search search, NavigableMap<Ipv6Prefix, Owners> ranges, Predicate<Owners> visitor) {
+      Search search, NavigableMap<Ipv6Prefix, LinkSet> ranges, Predicate<LinkSet> visitor) {
     if (search.anything()) {
       return visitor.test(all);
     }
@@ -105,11 +105,11 @@ final class LinkPartIndex {
     return search.anyInterfaceId() && visitor.test(withInterfaceId);
   }
 
-  private boolean anyContaining(Ipv6Prefix inner, Predicate<Owners> visitor) {
+  private boolean anyContaining(Ipv6Prefix inner, Predicate<LinkSet> visitor) {
     for (int length : lengths) {
       if (length <= inner.length()) {
-        Owners owners = byRange.get(new Ipv6Prefix(inner.address().masked(length), length));
-        if (owners != null && visitor.test(owners)) {
+        LinkSet links = byRange.get(new Ipv6Prefix(inner.address().masked(length), length));
+        if (links != null && visitor.test(links)) {
           return true;
         }
       }
@@ -119,7 +119,7 @@ final class LinkPartIndex {
 
   // A prefix sorts directly before those that it contains.
   private boolean anyInside(
-      Ipv6Prefix outer, NavigableMap<Ipv6Prefix, Owners> ranges, Predicate<Owners> visitor) {
+      Ipv6Prefix outer, NavigableMap<Ipv6Prefix, LinkSet> ranges, Predicate<LinkSet> visitor) {
     for (var entry = ranges.higherEntry(outer);
         entry != null && outer.contains(entry.getKey());
         entry = ranges.higherEntry(entry.getKey())) {

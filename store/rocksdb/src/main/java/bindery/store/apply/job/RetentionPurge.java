@@ -14,7 +14,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
-import bindery.store.source.SourceLiveness;
+import bindery.store.source.SourceSilence;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -58,7 +58,7 @@ public final class RetentionPurge {
     historyCutoff = historyCutoff(settings, now);
     for (Source source : sources) {
       if ((source.getFollows() || overlay.rules().keepsLeasesOfAnySilentSource())
-          && SourceLiveness.isSilent(source, settings, ClusterTime.ofSecond(now))) {
+          && SourceSilence.isSilent(source, settings, ClusterTime.ofSecond(now))) {
         silentSources.add(source.getId());
       }
     }

@@ -16,8 +16,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.ResyncMarks;
 import bindery.store.source.SourceTable;
-import bindery.store.source.SyncMarks;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Objects;
@@ -46,7 +46,7 @@ final class SweepRunner {
   private final Settings settings;
   private final JobLimits limits;
   private final long now;
-  private final SyncMarks marks;
+  private final ResyncMarks marks;
   private @Nullable Source sweptSource;
 
   /** Creates the runner for one entry at cluster time {@code now}, in seconds since 2000. */
@@ -65,7 +65,7 @@ final class SweepRunner {
     this.settings = settings;
     this.limits = limits;
     this.now = now;
-    marks = new SyncMarks(reader);
+    marks = new ResyncMarks(reader);
   }
 
   StepResult step(Job job) {
@@ -116,21 +116,21 @@ final class SweepRunner {
     boolean needsApproval =
         sweep.getFollowsTakeover()
             || limits.isExceededBy(missing, sweep.getLive(), settings, overlay.rules());
-    boolean isHeld = sweep.getGoing() > 0 && (needsApproval || sweep.getAwaitsRepair());
-    if (isHeld) {
+    boolean isOnHold = sweep.getGoing() > 0 && (needsApproval || sweep.getAwaitsRepair());
+    if (isOnHold) {
       if (needsApproval || absorbsHoldThatNeedsApproval(sweep)) {
         sweep.clearAwaitsRepair();
       }
       sweep.setGoing(missing).clearSpared().clearIsApproved();
     }
     overlay.holds().find(sweep.getSourceId()).ifPresent(hold -> updateEarlierHold(hold, sweep));
-    sweep.setPhase(isHeld ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
+    sweep.setPhase(isOnHold ? Sweep.Phase.HELD : Sweep.Phase.SWEEPING);
     jobs.update(job.toBuilder().setSweep(sweep).clearCursor().clearVisited().build());
-    return scan.result(isHeld);
+    return scan.result(isOnHold);
   }
 
   private boolean isFromGuest(LeaseRecord lease, SweepOrBuilder sweep) {
-    return lease.isHeldBy(sweep.getSourceId())
+    return lease.hasSource(sweep.getSourceId())
         && sources.stream()
             .anyMatch(
                 source ->
@@ -239,7 +239,7 @@ final class SweepRunner {
   private void updateSource(Sweep sweep, boolean outdatesComparisons) {
     for (Source source : sources) {
       if (overlay.rules().storesMarks() && source.getId() == sweep.getSourceId()) {
-        if (!SyncMarks.areNeeded(source, jobs)) {
+        if (!ResyncMarks.areNeeded(source, jobs)) {
           marks.stop(source.getId());
         }
         sweptSource = outdatesComparisons ? source : null;

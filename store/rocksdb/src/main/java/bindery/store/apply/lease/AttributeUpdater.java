@@ -69,7 +69,7 @@ final class AttributeUpdater {
     update(binding, exchange.cltt());
   }
 
-  /** Updates the binding, and gives it a CLT from {@link ConflictResolver#cltAfter}. */
+  /** Updates the binding, and gives it a CLT from {@link UpdateOrder#cltAfter}. */
   void update(BindingRecord binding, long cltt) {
     if (!rules.storesLinePerLease()) {
       Level5BindingRule.update(overlay, binding, exchange, periods, now);

@@ -9,8 +9,8 @@ import bindery.store.model.ItemOrigin;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
@@ -99,7 +99,7 @@ final class ConflictReporter {
     for (LeaseDecision decision : doubted) {
       if (!decision.applies() && decision.update().operation() == Operation.PUT) {
         decision.candidate().rivals().stream()
-            .filter(lease -> lease.isLive(now) && ownerOf(lease.key()) != null)
+            .filter(lease -> lease.isLive(now) && bindingOf(lease.key()) != null)
             .forEach(
                 lease -> {
                   overlay.history().onReported(lease);
@@ -132,9 +132,9 @@ final class ConflictReporter {
         .addAllConflicts(conflicts.values());
   }
 
-  private @Nullable BindingKey ownerOf(LeaseKey lease) {
-    LeaseOwnerRow row = overlay.lease(lease);
-    return row == null ? null : row.owner();
+  private @Nullable BindingKey bindingOf(LeaseKey lease) {
+    LeaseRow row = overlay.lease(lease);
+    return row == null ? null : row.binding();
   }
 
   private void addPredecessors(LeaseDecision put, Map<LeaseKey, Conflict> conflicts) {
@@ -146,7 +146,8 @@ final class ConflictReporter {
     }
     BindingKey own = binding.key();
     LeaseKey key = put.update().key();
-    // Finding the client's bindings on all lines needs an index scan. Live updates and most copies
+    // Finding the client's bindings on all lines needs an index scan. Real-time updates and most
+    // copies
     // avoid it, and search only the lease's binding and the primary one, which are read anyway.
     boolean searchesAllLines =
         put.verdict().isCorrection()
@@ -169,13 +170,13 @@ final class ConflictReporter {
 
   private Conflict conflict(
       LeaseKey key, List<LeaseCandidate.OtherLength> otherLengths, List<LeaseRecord> successors) {
-    LeaseOwnerRow row = overlay.lease(key);
-    BindingKey owner = ownerOf(key);
+    LeaseRow row = overlay.lease(key);
+    BindingKey bindingKey = bindingOf(key);
     Tombstone tombstone = row == null ? null : row.tombstone();
     List<LeaseRecord> stored =
-        owner == null
+        bindingKey == null
             ? otherLengths.stream().map(LeaseCandidate.OtherLength::lease).toList()
-            : List.of(overlay.binding(owner).indexedLease(key));
+            : List.of(overlay.binding(bindingKey).indexedLease(key));
     long cltt = storedCltt(stored.isEmpty() ? null : stored.get(0), tombstone);
     return Conflict.newBuilder()
         .setKind(key.kind().code())
@@ -183,9 +184,9 @@ final class ConflictReporter {
         .setPrefixLength(key.prefix().length())
         .setVersion(LeaseVersion.of(stored, tombstone))
         .setClient(
-            owner == null
+            bindingKey == null
                 ? ByteString.EMPTY
-                : ByteString.copyFrom(owner.client().octets().toArray()))
+                : ByteString.copyFrom(bindingKey.client().octets().toArray()))
         .setCltt(cltt == 0 ? 0 : DhcpTime.toUnixSeconds(cltt))
         .addAllSuccessors(
             successors.stream().limit(SUCCESSORS_MAX).map(lease -> addressOf(lease.key())).toList())

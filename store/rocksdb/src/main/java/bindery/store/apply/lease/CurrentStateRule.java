@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  * administrator can backdate a lease, and a clock can be set back, so the server's own order is the
  * stronger evidence.
  *
- * <p>That order says nothing about another server's updates. If the source has another live feeder,
- * or another source is involved, the CLT still decides, and a resync counts the differences.
+ * <p>That order says nothing about another server's updates. If the source has another following
+ * feeder, or another source is involved, the CLT still decides, and a resync counts the
+ * differences.
  */
 final class CurrentStateRule {
   // A change this shortly before a resync may not have reached the partner server yet.
@@ -97,8 +98,9 @@ final class CurrentStateRule {
   }
 
   private boolean mayOverrule() {
-    // Trust only a live feeder or a resync. A plain import may come from an outdated file.
-    return (sender.isLive() || sender.isResyncing()) && !source.hasLiveFeederBesides(sender);
+    // Trust only a following feeder or a resync. A plain import may come from an outdated file.
+    return (sender.followsServer() || sender.isResyncing())
+        && !source.hasFollowingFeederBesides(sender);
   }
 
   /** Returns false if another source holds the stored lease, or has reported its end. */

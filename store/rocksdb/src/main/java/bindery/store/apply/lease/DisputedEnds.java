@@ -36,14 +36,14 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
     }
     if (lost.isPut()) {
       return sender.isGuest()
-          && !lost.isHeldBy(exchange.client())
+          && !lost.belongsTo(exchange.client())
           && exchange.cltt() > stored.cltt();
     }
     // A journal has the ends of earlier leases.
     if (!sender.isLastRow(exchange)) {
       return false;
     }
-    boolean endsStoredGrant = lost.isHeldBy(exchange.client()) && exchange.cltt() >= stored.cltt();
+    boolean endsStoredGrant = lost.belongsTo(exchange.client()) && exchange.cltt() >= stored.cltt();
     if (!lost.mayEndEarly(exchange)) {
       // Kea soon marks a released lease as expired, and a guest's resync has only that last row.
       return sender.isGuest()
@@ -76,7 +76,7 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
       return false;
     }
     LeaseRecord stored = put.existing();
-    if (stored != null && put.candidate().isHeldBy(exchange.client())) {
+    if (stored != null && put.candidate().belongsTo(exchange.client())) {
       return stored.isEndDisputed() && exchange.cltt() <= stored.cltt();
     }
     Tombstone end = put.tombstone();

@@ -58,7 +58,7 @@ public final class ExchangeApplier {
         long now);
   }
 
-  /** Receives every live lease that a source reports and holds; see {@code SyncMarks}. */
+  /** Receives every live lease that a source reports and holds; see {@code ResyncMarks}. */
   public interface Marker {
     void mark(ItemOrigin origin, LeaseKey lease);
   }
@@ -112,8 +112,8 @@ public final class ExchangeApplier {
     ExchangeSizeCheck sizeCheck = new ExchangeSizeCheck(overlay, rules.limits(), origin.source());
     LinkHint hint = exchange.hint(origin.source());
 
-    ConflictResolver resolver =
-        new ConflictResolver(exchange.cltt(), exchange.copy(), origin, sender, now, rules);
+    UpdateOrder resolver =
+        new UpdateOrder(exchange.cltt(), exchange.copy(), origin, sender, now, rules);
     if (exchange.leases().isEmpty()) {
       return sender.isGuest()
           ? staleResult()
@@ -155,10 +155,7 @@ public final class ExchangeApplier {
   }
 
   private ItemResult.@Nullable Builder applyWithoutLeases(
-      DecodedExchange exchange,
-      LinkHint hint,
-      ConflictResolver resolver,
-      ExchangeSizeCheck sizeCheck)
+      DecodedExchange exchange, LinkHint hint, UpdateOrder resolver, ExchangeSizeCheck sizeCheck)
       throws RejectedItemException {
     Duid client = exchange.client();
     OptionalInt link =
@@ -203,7 +200,7 @@ public final class ExchangeApplier {
       List<LeaseDecision> decisions,
       ItemOrigin origin,
       LinkHint hint,
-      ConflictResolver resolver,
+      UpdateOrder resolver,
       ExchangeSizeCheck sizeCheck) {
     ItemResult.Builder stale = null;
     Set<BindingRecord> clientBindings = new LinkedHashSet<>();
@@ -303,7 +300,7 @@ public final class ExchangeApplier {
   private static void addClientBinding(
       Set<BindingRecord> clientBindings, DecodedExchange exchange, LeaseDecision decision) {
     if (decision.binding() != null
-        && decision.candidate().isHeldBy(exchange.client())
+        && decision.candidate().belongsTo(exchange.client())
         && decision.update().involvesClient()) {
       clientBindings.add(decision.binding());
     }
@@ -345,7 +342,7 @@ public final class ExchangeApplier {
       markSource(decision, exchange.client(), origin);
       return target;
     }
-    if (decision.existing() != null && decision.candidate().isHeldBy(target.client())) {
+    if (decision.existing() != null && decision.candidate().belongsTo(target.client())) {
       overlay.history().onReported(decision.existing());
     }
     granted = periods.put(decision, target.key(), granted);
@@ -475,7 +472,7 @@ public final class ExchangeApplier {
   private void markSource(LeaseDecision decision, @Nullable Duid client, ItemOrigin origin) {
     if (decision.existing() == null
         || decision.binding() == null
-        || !decision.candidate().isHeldBy(client)
+        || !decision.candidate().belongsTo(client)
         || decision.update().operation() == Operation.END) {
       return;
     }

@@ -11,8 +11,8 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
 import bindery.store.row.DecodedExchange.DecodedLease;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -76,13 +76,13 @@ final class ExchangePlanner {
         return new LeaseCandidate(update, likely, existing, null, List.of());
       }
     }
-    LeaseOwnerRow row = overlay.lease(update.key());
-    BindingKey owner = row == null ? null : row.owner();
-    if (owner == null) {
+    LeaseRow row = overlay.lease(update.key());
+    BindingKey bindingKey = row == null ? null : row.binding();
+    if (bindingKey == null) {
       return new LeaseCandidate(
           update, null, null, row == null ? null : row.tombstone(), List.of());
     }
-    BindingRecord binding = overlay.binding(owner);
+    BindingRecord binding = overlay.binding(bindingKey);
     return new LeaseCandidate(update, binding, binding.indexedLease(update.key()), null, List.of());
   }
 

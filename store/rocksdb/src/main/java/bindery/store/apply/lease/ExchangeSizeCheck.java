@@ -100,7 +100,7 @@ final class ExchangeSizeCheck {
   }
 
   private int newSources(LeaseRecord existing) {
-    return existing.isHeldBy(source) ? 0 : 1;
+    return existing.hasSource(source) ? 0 : 1;
   }
 
   private void addGrowth(

@@ -4,8 +4,8 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.row.BindingKey;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.Tombstone;
 import bindery.store.source.FeederRecord;
 import java.util.SortedSet;
@@ -39,7 +39,7 @@ record GuestRule(
       return false;
     }
     boolean isRenewal =
-        put.existing() != null && put.isHeldBy(exchange.client()) && isInUse(put.existing());
+        put.existing() != null && put.belongsTo(exchange.client()) && isInUse(put.existing());
     return isRenewal || !overlapsOtherClient(put.update().key());
   }
 
@@ -86,15 +86,15 @@ record GuestRule(
    * Returns true if another feeder's client may use the lease, or if that is too costly to check.
    */
   private boolean isTaken(LeaseKey key) {
-    LeaseOwnerRow row = overlay.lease(key);
-    BindingKey owner = row == null ? null : row.owner();
-    if (owner == null || owner.client().equals(exchange.client())) {
+    LeaseRow row = overlay.lease(key);
+    BindingKey bindingKey = row == null ? null : row.binding();
+    if (bindingKey == null || bindingKey.client().equals(exchange.client())) {
       return false;
     }
     if (!sizeCheck.hasRoom()) {
       return true;
     }
-    LeaseRecord stored = overlay.binding(owner).indexedLease(key);
+    LeaseRecord stored = overlay.binding(bindingKey).indexedLease(key);
     return stored.feeder() != sender.id() && isInUse(stored);
   }
 

@@ -8,8 +8,8 @@ import bindery.store.source.FeederRecord;
  * Converts the times of a guest's exchange to its owner's clock, because the rules and the answers
  * read all times of a source by that clock.
  *
- * <p>Only a live update is certainly by the guest's clock. Any other row may come from a copy of
- * the owner's lease file. It gets the earlier of its two possible times, so that it outranks
+ * <p>Only a real-time update is certainly by the guest's clock. Any other row may come from a copy
+ * of the owner's lease file. It gets the earlier of its two possible times, so that it outranks
  * nothing by mistake. Times are seconds since 2000.
  */
 final class GuestTimes {
@@ -21,7 +21,7 @@ final class GuestTimes {
       return exchange;
     }
     long ahead = sender.guestClockAhead();
-    if (!isLive(exchange, sender)) {
+    if (!isRealTime(exchange, sender)) {
       return exchange.withTimes(
           time -> time - Math.max(0, ahead), exchange.cltt() - Math.max(0, ahead));
     }
@@ -35,11 +35,11 @@ final class GuestTimes {
 
   /** Returns true if a converted exchange has just happened, and so follows all that is stored. */
   static boolean hasJustHappened(DecodedExchange converted, FeederRecord guest) {
-    return guest.hasGuestClock() && isLive(converted, guest) && guest.isFresh(converted.cltt());
+    return guest.hasGuestClock() && isRealTime(converted, guest) && guest.isFresh(converted.cltt());
   }
 
   /** Returns false for the rows of a resync. */
-  static boolean isLive(DecodedExchange exchange, FeederRecord guest) {
+  static boolean isRealTime(DecodedExchange exchange, FeederRecord guest) {
     return !exchange.copy() && !guest.isReplaying();
   }
 }

@@ -19,7 +19,7 @@ import java.util.Objects;
 record LeaseArbiter(
     DecodedExchange exchange,
     LevelRules rules,
-    ConflictResolver order,
+    UpdateOrder order,
     FeederRecord sender,
     CurrentStateRule current,
     UnseenStateRule unseen,
@@ -109,7 +109,7 @@ record LeaseArbiter(
    *
    * <p>Kea does not notify its partner when it replaces a prefix, so after a restart both servers
    * may have the old lease again. Neither a copy nor a correction with the old CLT may restore it.
-   * A live update counts as a new grant. So does any other CLT, even an older one, because an
+   * A real-time update counts as a new grant. So does any other CLT, even an older one, because an
    * administrator can backdate a lease.
    */
   private boolean isSuperseded(LeaseCandidate lease) {

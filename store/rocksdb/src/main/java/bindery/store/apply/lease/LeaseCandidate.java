@@ -38,7 +38,7 @@ record LeaseCandidate(
     return update.operation() == Operation.END;
   }
 
-  boolean isHeldBy(@Nullable Duid client) {
+  boolean belongsTo(@Nullable Duid client) {
     return binding != null && binding.client().equals(client);
   }
 
@@ -47,7 +47,7 @@ record LeaseCandidate(
     return update.operation() == Operation.END
         && update.involvesClient()
         && !update.isReasonAssumed()
-        && isHeldBy(client);
+        && belongsTo(client);
   }
 
   /** Returns true if the update ends the holder's lease for another reason than its expiry. */
@@ -55,7 +55,7 @@ record LeaseCandidate(
     return update.operation() == Operation.END
         && update.reason() != EndReason.EXPIRED
         && !exchange.copy()
-        && (exchange.client() == null || isHeldBy(exchange.client()));
+        && (exchange.client() == null || belongsTo(exchange.client()));
   }
 
   /** Returns the stored leases that a put would replace. */

@@ -183,12 +183,13 @@ final class LeasePeriodTracker {
   }
 
   /**
-   * Returns the earliest time at which a backdated change can have happened. For a live update,
-   * that is when the feeder last confirmed that it had sent all changes. A change that a resync or
-   * a correction finds is one that the feeder missed, so it can be as old as {@code lastKnown}.
+   * Returns the earliest time at which a backdated change can have happened. For a real-time
+   * update, that is when the feeder last confirmed that it had sent all changes. A change that a
+   * resync or a correction finds is one that the feeder missed, so it can be as old as {@code
+   * lastKnown}.
    */
   private long earliestChange(long lastKnown) {
-    return feeder.isLive() && !hasCorrection()
+    return feeder.isRealTime() && !hasCorrection()
         ? Math.max(lastKnown, feeder.coveredUntil() - 1)
         : lastKnown;
   }
@@ -293,7 +294,7 @@ final class LeasePeriodTracker {
     if (update.operation() == Operation.PUT && rules.recordsContradictingGrants()) {
       recordContradiction(decision, source);
     }
-    if (!feeder.isLive()
+    if (!feeder.isRealTime()
         || exchange.copy()
         || decision.verdict().isCorrection()
         || update.operation() == Operation.SEEN) {
@@ -319,7 +320,7 @@ final class LeasePeriodTracker {
     LeaseRecord existing = lost.existing();
     if (existing == null
         || lost.binding() == null
-        || existing.isHeldBy(source)
+        || existing.hasSource(source)
         || lost.binding().client().equals(exchange.client())) {
       return;
     }

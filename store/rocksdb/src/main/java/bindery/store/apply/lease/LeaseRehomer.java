@@ -8,8 +8,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ClientLine;
 import bindery.store.row.DecodedExchange;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -56,9 +56,9 @@ public final class LeaseRehomer {
       rehomeClient(exchange.client(), initialBytes);
     }
     for (DecodedExchange.DecodedLease lease : exchange.leases()) {
-      LeaseOwnerRow row = overlay.lease(lease.key());
-      if (row != null && row.owner() != null) {
-        rehomeClient(row.owner().client(), initialBytes);
+      LeaseRow row = overlay.lease(lease.key());
+      if (row != null && row.binding() != null) {
+        rehomeClient(row.binding().client(), initialBytes);
       }
     }
   }

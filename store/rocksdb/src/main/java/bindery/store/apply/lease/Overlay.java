@@ -25,8 +25,8 @@ import bindery.store.row.BindingState;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.FormerBinding;
 import bindery.store.row.Keys;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.RowEncoder;
 import bindery.store.row.Schema;
 import bindery.store.row.SourceClocks;
@@ -58,8 +58,8 @@ import org.jspecify.annotations.Nullable;
  * one.
  */
 public final class Overlay {
-  private static final LeaseOwnerRow FREE =
-      LeaseOwnerRow.ended(new Tombstone(null, Long.MIN_VALUE, 0, 0, Long.MIN_VALUE));
+  private static final LeaseRow FREE =
+      LeaseRow.ended(new Tombstone(null, Long.MIN_VALUE, 0, 0, Long.MIN_VALUE));
   private static final byte[] ABSENT = new byte[0];
 
   private final RowReader reader;
@@ -71,9 +71,9 @@ public final class Overlay {
   // binding.
   private final Map<BindingKey, List<BindingKey>> furtherBindings = new HashMap<>();
   // Lease rows as read (FREE if absent) and as they will be written. A lease in neither map is
-  // owned by the binding that contains it.
-  private final Map<LeaseKey, LeaseOwnerRow> leasesRead = new HashMap<>();
-  private final NavigableMap<LeaseKey, LeaseOwnerRow> leasesToWrite = new TreeMap<>();
+  // assigned to the binding that contains it.
+  private final Map<LeaseKey, LeaseRow> leasesRead = new HashMap<>();
+  private final NavigableMap<LeaseKey, LeaseRow> leasesToWrite = new TreeMap<>();
   private final Map<BindingKey, byte[]> prefetched = new HashMap<>();
   private final SortedSet<Integer> prefixLengths;
   private final ChangeCollector changes;
@@ -181,8 +181,8 @@ public final class Overlay {
   }
 
   /**
-   * Returns the prefixes that a live feeder beside a guest has given to new holders since the last
-   * call.
+   * Returns the prefixes that a following feeder beside a guest has given to new holders since the
+   * last call.
    */
   public List<LeaseKey> takeGrantsBesideGuest() {
     return take(grantsBesideGuest);
@@ -308,8 +308,8 @@ public final class Overlay {
     return isAnyStored || unread.isEmpty();
   }
 
-  private static LeaseOwnerRow decodeOwner(byte @Nullable [] row) {
-    return row == null ? FREE : LeaseOwnerRow.decode(row);
+  private static LeaseRow decodeLeaseRow(byte @Nullable [] row) {
+    return row == null ? FREE : LeaseRow.decode(row);
   }
 
   /**
@@ -336,13 +336,13 @@ public final class Overlay {
     updateSize(entry);
   }
 
-  /** Returns the lease's owner or tombstone, or null if it has neither. */
-  public @Nullable LeaseOwnerRow lease(LeaseKey key) {
-    LeaseOwnerRow pending = leasesToWrite.get(key);
+  /** Returns the lease's binding or tombstone, or null if it has neither. */
+  public @Nullable LeaseRow lease(LeaseKey key) {
+    LeaseRow pending = leasesToWrite.get(key);
     if (pending != null) {
       return pending.equals(FREE) ? null : pending;
     }
-    LeaseOwnerRow read = readLease(key);
+    LeaseRow read = readLease(key);
     return read.equals(FREE) ? null : read;
   }
 
@@ -375,10 +375,10 @@ public final class Overlay {
     return prefixLengths;
   }
 
-  private LeaseOwnerRow readLease(LeaseKey key) {
-    LeaseOwnerRow row = leasesRead.get(key);
+  private LeaseRow readLease(LeaseKey key) {
+    LeaseRow row = leasesRead.get(key);
     if (row == null) {
-      row = decodeOwner(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key)));
+      row = decodeLeaseRow(reader.get(ColumnFamily.LEASE, Keys.lease(Keys.GLOBAL_SPACE, key)));
       leasesRead.put(key, row);
     }
     return row;
@@ -408,7 +408,7 @@ public final class Overlay {
   }
 
   /** Adds the source to a lease row that was written before the level could store it. */
-  public void upgradeLeaseRow(LeaseOwnerRow row, BindingRecord binding, LeaseRecord lease) {
+  public void upgradeLeaseRow(LeaseRow row, BindingRecord binding, LeaseRecord lease) {
     if (row.source() != sourceInRow(lease)) {
       leasesRead.putIfAbsent(lease.key(), row);
       putLeaseRow(binding, lease);
@@ -419,7 +419,7 @@ public final class Overlay {
     if (lease.key().kind() == LeaseKey.Kind.PREFIX) {
       prefixLengths.add(lease.key().prefix().length());
     }
-    leasesToWrite.put(lease.key(), LeaseOwnerRow.ownedBy(binding.key(), sourceInRow(lease)));
+    leasesToWrite.put(lease.key(), LeaseRow.boundTo(binding.key(), sourceInRow(lease)));
   }
 
   private int sourceInRow(LeaseRecord lease) {
@@ -453,7 +453,7 @@ public final class Overlay {
   }
 
   public void putTombstone(LeaseKey lease, Tombstone tombstone) {
-    leasesToWrite.put(lease, LeaseOwnerRow.ended(tombstone));
+    leasesToWrite.put(lease, LeaseRow.ended(tombstone));
     FormerBinding former = tombstone.former();
     bytes += former == null ? 0 : former.relayData().size();
     modifications++;
@@ -485,7 +485,7 @@ public final class Overlay {
    * @param carried receives every binding that is written
    */
   public void writeTo(RowBatch batch, CarriedIdTracker carried) {
-    for (Map.Entry<LeaseKey, LeaseOwnerRow> lease : leasesToWrite.entrySet()) {
+    for (Map.Entry<LeaseKey, LeaseRow> lease : leasesToWrite.entrySet()) {
       writeLease(batch, lease.getKey(), lease.getValue(), rules.namesFormerBindings());
     }
     int format = Schema.rowFormat(rules.level());
@@ -521,7 +521,7 @@ public final class Overlay {
     long cltt = Math.max(record.cltt(), entry.clttBefore);
     if (!leasesToWrite.isEmpty()) {
       for (StoredLease lease : before) {
-        LeaseOwnerRow row = leasesToWrite.get(lease.key());
+        LeaseRow row = leasesToWrite.get(lease.key());
         Tombstone tombstone = row == null || row.equals(FREE) ? null : row.tombstone();
         cltt = tombstone == null ? cltt : Math.max(cltt, tombstone.cltt());
       }
@@ -539,9 +539,8 @@ public final class Overlay {
             record.lastChange()));
   }
 
-  private void writeLease(
-      RowBatch batch, LeaseKey key, LeaseOwnerRow after, boolean includeFormer) {
-    LeaseOwnerRow before = readLease(key);
+  private void writeLease(RowBatch batch, LeaseKey key, LeaseRow after, boolean includeFormer) {
+    LeaseRow before = readLease(key);
     if (before.equals(after)) {
       return;
     }

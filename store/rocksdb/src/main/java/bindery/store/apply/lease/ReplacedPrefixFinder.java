@@ -6,8 +6,8 @@ import bindery.model.LeaseKey;
 import bindery.store.model.RejectedItemException;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
-import bindery.store.row.LeaseOwnerRow;
 import bindery.store.row.LeaseRecord;
+import bindery.store.row.LeaseRow;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,16 +31,16 @@ final class ReplacedPrefixFinder {
         continue;
       }
       LeaseKey key = LeaseKey.ofPrefix(new Ipv6Prefix(address, length));
-      LeaseOwnerRow row = overlay.lease(key);
-      BindingKey owner = row == null ? null : row.owner();
-      if (owner != null) {
-        BindingRecord binding = overlay.binding(owner);
+      LeaseRow row = overlay.lease(key);
+      BindingKey bindingKey = row == null ? null : row.binding();
+      if (bindingKey != null) {
+        BindingRecord binding = overlay.binding(bindingKey);
         sizeCheck.checkLoaded(binding);
         LeaseRecord lease = binding.leases().get(key);
         // Do not replace a shorter prefix that is on hold. The server has lost that lease instead
         // of replacing it, and its client still uses the addresses outside the new prefix.
         if (lease != null
-            && lease.isHeldBy(source)
+            && lease.hasSource(source)
             && !(length < put.prefix().length() && overlay.holds().isKeptOnlyByHold(lease))) {
           found.add(new LeaseCandidate.OtherLength(binding, lease));
         }

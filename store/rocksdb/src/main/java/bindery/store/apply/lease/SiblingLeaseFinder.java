@@ -15,10 +15,7 @@ import java.util.Objects;
  * have replaced one of them with another, without reporting an end.
  */
 record SiblingLeaseFinder(
-    Overlay overlay,
-    DecodedExchange exchange,
-    ConflictResolver order,
-    ExchangeSizeCheck sizeCheck) {
+    Overlay overlay, DecodedExchange exchange, UpdateOrder order, ExchangeSizeCheck sizeCheck) {
   // This bounds the work for a client with thousands of lines. A resync still compares each lease.
   private static final int LINES_MAX = 16;
 

@@ -22,13 +22,13 @@ record TakeoverEvidence(
     recordReplacedGuest(lease);
     if (sender.isGuest()) {
       recordGuest(decision);
-    } else if (sender.isLive() && decision.applies() && lease.isPut()) {
+    } else if (sender.followsServer() && decision.applies() && lease.isPut()) {
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
         sender.countGrant(exchange.cltt(), decision.link());
       }
       boolean isRenewal =
-          stored != null && lease.isHeldBy(exchange.client()) && stored.isLive(exchange.cltt());
+          stored != null && lease.belongsTo(exchange.client()) && stored.isLive(exchange.cltt());
       if (!isRenewal
           && lease.update().key().kind() == LeaseKey.Kind.PREFIX
           && sender.source().hasGuests()) {
@@ -46,10 +46,10 @@ record TakeoverEvidence(
         && client != null
         && stored.feeder() != sender.id()
         && lease.isPut()
-        && lease.isHeldBy(client)
+        && lease.belongsTo(client)
         && (sender.isGuest()
             ? exchange.cltt() >= stored.cltt()
-            : sender.isLive() && exchange.cltt() == stored.cltt())) {
+            : sender.followsServer() && exchange.cltt() == stored.cltt())) {
       sender.replaceGuest(stored.feeder(), client);
     }
   }
@@ -62,7 +62,7 @@ record TakeoverEvidence(
     }
     LeaseRecord stored = decision.existing();
     if (decision.applies()
-        && !GuestTimes.isLive(exchange, sender)
+        && !GuestTimes.isRealTime(exchange, sender)
         && (stored == null || exchange.cltt() > stored.cltt())) {
       sender.catchUpAsGuest(exchange.cltt());
     }
@@ -75,7 +75,7 @@ record TakeoverEvidence(
     }
   }
 
-  // An end has the CLT of the last grant that its server knows, so a live one can be older.
+  // An end has the CLT of the last grant that its server knows, so a real-time one can be older.
   private boolean isChange(LeaseCandidate lease, LeaseRecord stored) {
     if (lease.update().operation() == Lease.Operation.END) {
       return exchange.cltt() >= stored.cltt()
@@ -92,7 +92,7 @@ record TakeoverEvidence(
     if (!lease.isPut()) {
       return decision.applies() && lease.isReleaseBy(client) ? lease.existing() : null;
     }
-    if (lease.existing() != null && lease.isHeldBy(client)) {
+    if (lease.existing() != null && lease.belongsTo(client)) {
       return exchange.cltt() > lease.existing().cltt() ? lease.existing() : null;
     }
     if (!sizeCheck.hasRoom()) {
@@ -100,7 +100,7 @@ record TakeoverEvidence(
     }
     // A spare without the leases gives each client another prefix, which may even be refused.
     return overlay.binding(new BindingKey(decision.link(), client)).leases().values().stream()
-        .filter(other -> other.isHeldBy(sender.source().id()) && other.cltt() < exchange.cltt())
+        .filter(other -> other.hasSource(sender.source().id()) && other.cltt() < exchange.cltt())
         .filter(other -> !sender.source().hasGuest(other.feeder()))
         .findFirst()
         .orElse(null);

@@ -61,10 +61,10 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
         && stored != null
         && isOnHold(stored)) {
       // A later row of a journal can end the older version.
-      boolean isHeld =
-          lost.candidate().isHeldBy(exchange.client()) && isLiveGrant(lost.candidate());
-      if (isHeld != stored.isOlderAtServer()) {
-        overlay.put(binding, stored.withOlderAtServer(isHeld), false);
+      boolean isStillGranted =
+          lost.candidate().belongsTo(exchange.client()) && isLiveGrant(lost.candidate());
+      if (isStillGranted != stored.isOlderAtServer()) {
+        overlay.put(binding, stored.withOlderAtServer(isStillGranted), false);
       }
     }
   }
@@ -125,7 +125,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
     long earliestEnd = exchange.cltt() - Math.max(0, sender.serverTime() - sender.time().second());
     return isLiveGrant(put)
         && client != null
-        && !put.isHeldBy(client)
+        && !put.belongsTo(client)
         && !RecordedReleases.mayInclude(overlay.reader(), put.update().key(), client, earliestEnd);
   }
 
@@ -155,13 +155,13 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
   }
 
   /**
-   * Returns true if a live feeder's grant replaces what a guest wrote, although it is not newer.
-   * Either the guest has only repeated this grant, or the grant was still on its way, and the guest
-   * would otherwise have been refused.
+   * Returns true if a following feeder's grant replaces what a guest wrote, although it is not
+   * newer. Either the guest has only repeated this grant, or the grant was still on its way, and
+   * the guest would otherwise have been refused.
    */
-  boolean ownerComesFirst(LeaseCandidate lease, ConflictResolver order) {
+  boolean ownerComesFirst(LeaseCandidate lease, UpdateOrder order) {
     if (!lease.isPut()
-        || !sender.isLive()
+        || !sender.followsServer()
         || DhcpTime.end(lease.update().granted(), lease.update().valid()) <= order.slowerNow()) {
       return false;
     }
@@ -169,7 +169,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
     boolean isUnconfirmed = exchange.cltt() - state.clockAhead() >= state.coveredUntil();
     if (lease.existing() != null) {
       return isFromGuest(lease.existing())
-          && (lease.isHeldBy(exchange.client())
+          && (lease.belongsTo(exchange.client())
               ? exchange.cltt() == lease.existing().cltt()
               : isUnconfirmed);
     }

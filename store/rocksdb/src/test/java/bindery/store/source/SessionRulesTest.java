@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,6 +20,8 @@ import bindery.log.v1.Void;
 import bindery.model.Duid;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.util.List;

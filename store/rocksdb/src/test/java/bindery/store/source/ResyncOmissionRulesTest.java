@@ -1,7 +1,7 @@
-package bindery.store.apply;
+package bindery.store.source;
 
-import static bindery.store.apply.ResyncRulesTest.BEGIN;
-import static bindery.store.apply.ResyncRulesTest.END;
+import static bindery.store.source.ResyncRulesTest.BEGIN;
+import static bindery.store.source.ResyncRulesTest.END;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.EndSync;
@@ -12,6 +12,8 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;

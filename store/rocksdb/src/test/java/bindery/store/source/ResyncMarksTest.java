@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
@@ -20,6 +20,8 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
@@ -28,7 +30,7 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
-import bindery.store.row.LeaseOwnerRow;
+import bindery.store.row.LeaseRow;
 import bindery.store.row.LeaseSource;
 import bindery.store.row.MarkPage;
 import bindery.store.row.RowEncoder;
@@ -49,7 +51,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests that resyncs keep their guarantees when marks are stored apart from the bindings. */
-final class SyncMarksTest {
+final class ResyncMarksTest {
   private static final JobLimits LIMITS = new JobLimits(3, 1_000, 2, 2);
   private static final int LEASES = 10;
   private static final Item END_INCOMPLETE =
@@ -58,7 +60,7 @@ final class SyncMarksTest {
   private final Path directory;
   private final ApplyFixture store;
 
-  SyncMarksTest(@TempDir Path directory) {
+  ResyncMarksTest(@TempDir Path directory) {
     this.directory = directory;
     store = new ApplyFixture(directory.resolve("store"), LIMITS);
   }
@@ -237,7 +239,7 @@ final class SyncMarksTest {
 
   private static int sourceInRow(ApplyFixture fixture, int number) {
     try (StoreView view = fixture.view()) {
-      return ApplyFixture.leaseRow(view, lease(number)).map(LeaseOwnerRow::source).orElse(0);
+      return ApplyFixture.leaseRow(view, lease(number)).map(LeaseRow::source).orElse(0);
     }
   }
 
@@ -381,7 +383,7 @@ final class SyncMarksTest {
     return IntStream.range(0, LEASES)
         .boxed()
         .flatMap(client -> fixture.binding(0, StoreSamples.client(client)).stream())
-        .flatMap(SyncMarksTest::describe)
+        .flatMap(ResyncMarksTest::describe)
         .toList();
   }
 

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.job;
 
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
@@ -15,8 +15,10 @@ import bindery.model.LeaseKey;
 import bindery.store.ChangeListener;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
-import bindery.store.apply.job.JobLimits;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.LogEntryApplier;
 import bindery.store.model.EntryLimits;
 import bindery.store.row.BindingChange;
 import bindery.store.source.SweepHolds;

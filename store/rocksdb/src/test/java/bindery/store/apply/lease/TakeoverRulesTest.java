@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
@@ -11,7 +11,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.TwoHosts;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -25,7 +25,10 @@ import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.TwoHosts;
 import bindery.store.row.Schema;
 import bindery.store.tool.IncarnationReset;
 import java.nio.file.Path;
@@ -36,7 +39,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the rules for a source's row that the recorded logs of {@link ReleasedRulesTest} never run:
+ * Tests the rules for a source's row that the recorded logs of {@code ReleasedRulesTest} never run:
  * a restore, the dry run of a resync, and a clock outside the range of lease times. These results
  * are released, and must not change.
  */

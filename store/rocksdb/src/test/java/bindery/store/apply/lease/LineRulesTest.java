@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.StoreSamples.address;
 import static bindery.store.StoreSamples.client;
@@ -15,6 +15,8 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.row.AccessLine;
 import bindery.store.row.BindingKey;
@@ -87,7 +89,7 @@ final class LineRulesTest {
 
   private BindingRecord bindingOf(LeaseKey lease) {
     try (StoreView view = store.view()) {
-      return ApplyFixture.binding(view, view.holder(lease).orElseThrow()).orElseThrow();
+      return ApplyFixture.binding(view, view.bindingOf(lease).orElseThrow()).orElseThrow();
     }
   }
 

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.clock;
 
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,9 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.LogEntryArbitraries;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

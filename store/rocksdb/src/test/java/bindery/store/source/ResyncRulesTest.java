@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +16,8 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.SyncState;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.apply.job.JobLimits;
 import bindery.v1.RejectReason;
 import java.nio.file.Path;

@@ -8,12 +8,12 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Represents a value of the {@code lease} column family: the binding that owns an address or
- * prefix, or the tombstone of its last lease.
+ * Represents a value of the {@code lease} column family: the binding that has an address or prefix,
+ * or the tombstone of its last lease.
  *
  * <pre>
- * row       = owned / ended / absent / superseded
- * owned     = format(1)=01 kind(1)=01 binding-key             ; link id (4), client DUID
+ * row       = bound / ended / absent / superseded
+ * bound     = format(1)=01 kind(1)=01 binding-key             ; link id (4), client DUID
  *           / format(1)=03 kind(1)=01 source(varint) binding-key
  * ended     = format(1)=01 kind(1)=02 size(1) client          ; size 0: unknown client
  *             clt(varint, zigzag) feeder(varint) sequence(varint) end(varint, zigzag)
@@ -26,31 +26,31 @@ import org.jspecify.annotations.Nullable;
  * in format 04, that is followed by size(varint) relay-data
  * </pre>
  *
- * <p>Examples: {@code 01 01 00000007 000300010a0b0c0d0e0f} is owned by client
+ * <p>Examples: {@code 01 01 00000007 000300010a0b0c0d0e0f} belongs to client
  * 00:03:00:01:0a:0b:0c:0d:0e:0f on link 7. {@code 03 01 02 00000007 000300010a0b0c0d0e0f} adds that
  * only source 2 holds the lease. {@code 01 02 00 14 03 05 28} is a tombstone without a client: CLT
  * 10, item 5 of feeder 3, ended at 20. {@code 02 02 00 14 03 05 28 07 00 00} adds that a binding on
  * link 7 held it.
  *
- * @param owner null for a tombstone
+ * @param binding null for a tombstone
  * @param source the only source that holds the lease, so that the sweep of another source need not
  *     read the binding; 0 if unknown, or if several hold it. A row from before level 5 gets it when
  *     a sweep first reads its binding.
- * @param tombstone null if the lease is owned
+ * @param tombstone null if a binding has the lease
  */
-public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable Tombstone tombstone) {
+public record LeaseRow(@Nullable BindingKey binding, int source, @Nullable Tombstone tombstone) {
   private static final int FORMAT = 1;
   private static final int FORMAT_WITH_FORMER = 2;
   private static final int FORMAT_WITH_SOURCE = 3;
   private static final int FORMAT_WITH_RELAY_DATA = 4;
-  private static final int OWNER_OFFSET_MAX = 7; // format, kind and source
-  private static final int OWNED = 1;
+  private static final int BINDING_OFFSET_MAX = 7; // format, kind and source
+  private static final int BOUND = 1;
   private static final int ENDED = 2;
   private static final int ABSENT = 3;
   private static final int SUPERSEDED = 4;
 
-  public LeaseOwnerRow {
-    if ((owner == null) == (tombstone == null)) {
+  public LeaseRow {
+    if ((binding == null) == (tombstone == null)) {
       throw new IllegalArgumentException(
           "a lease row must have an owner or a tombstone, and not both");
     }
@@ -59,49 +59,49 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
   // The generated equals and hashCode are slow without the C2 compiler.
   @Override
   public boolean equals(Object other) {
-    return other instanceof LeaseOwnerRow that
+    return other instanceof LeaseRow that
         && source == that.source
-        && Objects.equals(owner, that.owner)
+        && Objects.equals(binding, that.binding)
         && Objects.equals(tombstone, that.tombstone);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(owner, source, tombstone);
+    return Objects.hash(binding, source, tombstone);
   }
 
-  public static LeaseOwnerRow ownedBy(BindingKey owner) {
-    return ownedBy(owner, 0);
+  public static LeaseRow boundTo(BindingKey binding) {
+    return boundTo(binding, 0);
   }
 
-  public static LeaseOwnerRow ownedBy(BindingKey owner, int source) {
-    return new LeaseOwnerRow(owner, source, null);
+  public static LeaseRow boundTo(BindingKey binding, int source) {
+    return new LeaseRow(binding, source, null);
   }
 
-  public static LeaseOwnerRow ended(Tombstone tombstone) {
-    return new LeaseOwnerRow(null, 0, tombstone);
+  public static LeaseRow ended(Tombstone tombstone) {
+    return new LeaseRow(null, 0, tombstone);
   }
 
-  public static boolean isOwned(byte[] row) {
-    return row.length > 2 && (row[0] == FORMAT || row[0] == FORMAT_WITH_SOURCE) && row[1] == OWNED;
+  public static boolean hasBinding(byte[] row) {
+    return row.length > 2 && (row[0] == FORMAT || row[0] == FORMAT_WITH_SOURCE) && row[1] == BOUND;
   }
 
   /** Returns false if the row shows that this source does not hold the lease. */
-  public boolean mayBeHeldBy(int candidate) {
-    return owner != null && (source == 0 || source == candidate);
+  public boolean mayHaveSource(int candidate) {
+    return binding != null && (source == 0 || source == candidate);
   }
 
   /** Decodes a row, or throws {@link StoreException} if it is corrupt or has a newer format. */
-  public static LeaseOwnerRow decode(byte[] row) {
+  public static LeaseRow decode(byte[] row) {
     RowDecoder in = new RowDecoder("lease row", row);
     int format = in.formatUpTo(FORMAT_WITH_RELAY_DATA);
     int kind = in.u8();
-    if (kind == OWNED) {
+    if (kind == BOUND) {
       if (format == FORMAT_WITH_FORMER || format == FORMAT_WITH_RELAY_DATA) {
         throw in.corrupt("an owner in format " + format, "format 1 or 3");
       }
       int source = format == FORMAT ? 0 : (int) in.varint();
-      return ownedBy(BindingKey.parse(row, in.position()), source);
+      return boundTo(BindingKey.parse(row, in.position()), source);
     }
     if (format == FORMAT_WITH_SOURCE) {
       throw in.corrupt("a tombstone in format " + format, "format 1, 2 or 4");
@@ -156,12 +156,12 @@ public record LeaseOwnerRow(@Nullable BindingKey owner, int source, @Nullable To
    * @param includeFormer true if the cluster level stores a former binding that has no relay data
    */
   public byte[] encode(boolean includeFormer) {
-    if (owner != null) {
-      byte[] key = owner.toBytes();
+    if (binding != null) {
+      byte[] key = binding.toBytes();
       RowEncoder out =
-          new RowEncoder(OWNER_OFFSET_MAX + key.length)
+          new RowEncoder(BINDING_OFFSET_MAX + key.length)
               .u8(source == 0 ? FORMAT : FORMAT_WITH_SOURCE)
-              .u8(OWNED);
+              .u8(BOUND);
       if (source != 0) {
         out.varint(Integer.toUnsignedLong(source));
       }

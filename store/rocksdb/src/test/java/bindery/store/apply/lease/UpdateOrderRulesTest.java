@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,6 +10,8 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.LeaseRecord;
 import java.nio.file.Path;

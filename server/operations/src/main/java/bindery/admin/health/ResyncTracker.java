@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the latest known progress of one source's resync. The node that has the feeder's session
  * measures it, and the other nodes copy it from peer heartbeats. Not thread-safe.
  */
-final class SyncTracker {
+final class ResyncTracker {
   private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
   private static final Comparator<SyncReport> OLDEST_FIRST =
       Comparator.comparingLong(SyncReport::getGeneration)

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
@@ -15,6 +15,8 @@ import bindery.log.v1.Lease;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -23,14 +23,15 @@ import org.jspecify.annotations.Nullable;
  * except one from that same resync.
  *
  * @param cltt the update's CLT, in seconds since 2000
- * @param copy true if the update was read from a page or a whole file instead of received live
+ * @param copy true if the update was read from a page or a whole file instead of received in real
+ *     time
  * @param now cluster time, in seconds since 2000
  */
-record ConflictResolver(
+record UpdateOrder(
     long cltt, boolean copy, ItemOrigin origin, FeederRecord sender, long now, LevelRules rules) {
   private static final long SAME_SECOND_SLACK = 2;
 
-  /** Also true if the stored CLT is in the future, where it must not outrank a live update. */
+  /** Also true if the stored CLT is in the future, where it must not outrank a real-time update. */
   private boolean isNewerThan(long storedCltt) {
     return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
   }

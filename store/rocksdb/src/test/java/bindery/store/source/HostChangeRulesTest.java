@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
@@ -11,6 +11,8 @@ import bindery.log.v1.Apply;
 import bindery.log.v1.Command;
 import bindery.log.v1.Feeder;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.TwoHosts;
 import bindery.store.model.Guests;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -11,7 +11,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.TwoHosts;
 import bindery.store.model.Guests;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.source;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,6 +6,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.Source;
 import bindery.store.StoreView;
+import bindery.store.apply.ApplyFixture;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,10 @@ import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.apply.AnswerProperties;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.LogEntryArbitraries;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;

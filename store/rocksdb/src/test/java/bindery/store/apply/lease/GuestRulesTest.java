@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -19,6 +19,7 @@ import bindery.log.v1.Source;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.TwoHosts;
 import bindery.store.model.Guests;
 import bindery.store.source.SourceActivity;
 import java.nio.file.Path;

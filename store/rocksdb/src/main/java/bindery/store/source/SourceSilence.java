@@ -25,8 +25,8 @@ import java.util.OptionalLong;
  * <p>The pre-encoded rows do not name their sources. So the node first compares the times, and only
  * then reads the binding, to see whether a source that was still being fed confirms the expiry.
  */
-public final class SourceLiveness {
-  private SourceLiveness() {}
+public final class SourceSilence {
+  private SourceSilence() {}
 
   public static boolean isSilent(Source source, Settings settings, ClusterTime time) {
     return SourceMode.isLongRunning(source)
@@ -54,7 +54,7 @@ public final class SourceLiveness {
   /** Returns true if a source would have reported a renewal. The lease is in cluster time. */
   public static boolean wasFedUntilExpiry(LeaseRecord lease, List<Source> sources) {
     return sources.stream()
-        .filter(source -> lease.isHeldBy(source.getId()) && SourceMode.isLongRunning(source))
+        .filter(source -> lease.hasSource(source.getId()) && SourceMode.isLongRunning(source))
         .anyMatch(source -> !lease.isLive(lastContact(source).second()));
   }
 

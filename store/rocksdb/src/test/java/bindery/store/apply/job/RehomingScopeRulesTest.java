@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,8 @@ import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
-import bindery.store.apply.job.JobLimits;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.scan.BindingSelector;
 import java.nio.file.Path;
 import java.util.Collections;

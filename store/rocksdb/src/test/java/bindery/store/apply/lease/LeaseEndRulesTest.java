@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -9,6 +9,8 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.Tombstone;
 import bindery.store.scan.BindingSelector;

@@ -22,14 +22,14 @@ import java.util.Set;
  * only while it has an open resync or a sweep. Any later resync has a higher generation than all of
  * them, so they are deleted together then.
  */
-public final class SyncMarks {
+public final class ResyncMarks {
   private final RowReader reader;
   private final Map<MarkPage.Id, MarkPage> pages = new HashMap<>();
   private final Set<MarkPage.Id> changed = new HashSet<>();
   private final Set<Integer> marking = new HashSet<>();
   private final Set<Integer> obsolete = new HashSet<>();
 
-  public SyncMarks(RowReader reader) {
+  public ResyncMarks(RowReader reader) {
     this.reader = reader;
   }
 

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,7 +12,8 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
-import bindery.store.apply.job.JobLimits;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import bindery.store.scan.BindingSelector;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package bindery.store.apply;
+package bindery.store.apply.lease;
 
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -8,6 +8,8 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
+import bindery.store.apply.ApplyFixture;
+import bindery.store.apply.ExchangeBuilder;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
