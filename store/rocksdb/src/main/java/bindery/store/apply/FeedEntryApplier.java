@@ -182,12 +182,12 @@ final class FeedEntryApplier {
               + source.name()
               + " removed leases while the batch was compared with the store; open the stream again and resend");
     }
-    feeder.observeHost(group.getHost());
+    feeder.hosts().observeHost(group.getHost());
     boolean reportsClock = group.getSourceClockMillis() != 0 && !feeder.isGuest();
     if (first == 0 && reportsClock) {
       feeder.observeClock(group.getSourceClockMillis(), stampMillis);
     } else if (first == 0 && group.getSourceClockMillis() != 0) {
-      feeder.observeGuestClock(group.getSourceClockMillis(), stampMillis);
+      feeder.hosts().observeGuestClock(group.getSourceClockMillis(), stampMillis);
     }
     GroupResult.Builder results = applyItems(group, feeder, first, onFull);
     if (reportsClock) {
@@ -318,7 +318,7 @@ final class FeedEntryApplier {
       Item item, ExchangePrefetcher prefetcher, int i, FeederRecord guest, long sequence) {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
-        guest.observeGuestClt(DhcpTime.ofUnixSeconds(item.getExchange().getCltt()));
+        guest.hosts().observeGuestClt(DhcpTime.ofUnixSeconds(item.getExchange().getCltt()));
         ItemResult.Builder result =
             part.applier().apply(prefetcher, i, guest.origin(sequence), guest);
         guest.source().recordGuestExchange();
@@ -327,7 +327,7 @@ final class FeedEntryApplier {
       }
       case UNCHANGED -> resultOf(item.getUnchanged());
       case BEGIN_SYNC, END_SYNC -> {
-        guest.resyncAsGuest(item);
+        guest.hosts().resyncAsGuest(item);
         yield null;
       }
       case ALIVE, COVERAGE, VOID -> null;

@@ -101,7 +101,7 @@ public final class UnchangedDetector {
         || !rules.storesMarks()
         || !feeder.hasSession(session)
         || feeder.source().isNew()
-        || (feeder.hasGuestClock() && feeder.guestClockAhead() != 0)
+        || (feeder.hosts().hasGuestClock() && feeder.hosts().guestClockAhead() != 0)
         || new PendingJobs(reader).find(job -> interferes(job, feeder.source())).isPresent()) {
       return Optional.empty();
     }

@@ -3,19 +3,15 @@ package bindery.store.source;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Coverage;
 import bindery.log.v1.Feeder;
-import bindery.log.v1.FeederClock;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.FeederOrBuilder;
-import bindery.log.v1.GuestOrBuilder;
 import bindery.log.v1.Item;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.ResyncDifferences;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.model.ClusterTime;
 import bindery.store.model.FeederState;
-import bindery.store.model.Guests;
 import bindery.store.model.ItemOrigin;
 import bindery.store.model.LevelRules;
 import bindery.store.model.ServerClock;
@@ -62,10 +58,7 @@ import java.util.List;
  *       missing_since}, {@code findings}. Invariant: a feeder follows its server exactly if it has
  *       a coverage, and only then can it have {@code live_since}.
  *   <li><b>Clock:</b> {@code clock} ({@link ServerClock}).
- *   <li><b>Two hosts:</b> {@code grants}, {@code last_grant}, {@code takeover_generation}, {@code
- *       host}, {@code former_guest_id}, and {@code guest} ({@link Guests}). Invariant: a guest has
- *       no coverage, resync, gap or grant. Its clock is inside {@code guest}, because no read may
- *       use it. {@code takeover_generation} is at most the source's next generation.
+ *   <li><b>Two hosts:</b> the fields of {@link HostRecord}, which is a part of this record.
  * </ul>
  *
  * <p>A getter of a nested builder creates its message. So only events call one, and only if the
@@ -84,7 +77,8 @@ public final class FeederRecord {
   private final LevelRules rules;
   private final ClusterTime time;
   private final SourceGapLog gaps;
-  private long evidenceChanges;
+  private final HostRecord hosts;
+  private long countedDifferences;
 
   FeederRecord(Feeder.Builder row, SourceRecord source, SourceTable table) {
     this.row = row;
@@ -93,6 +87,7 @@ public final class FeederRecord {
     rules = table.rules;
     time = table.time;
     gaps = table.gaps;
+    hosts = new HostRecord(row, this, source, table);
   }
 
   static FeederRecord create(
@@ -113,6 +108,11 @@ public final class FeederRecord {
 
   public SourceRecord source() {
     return source;
+  }
+
+  /** Returns the part of this record that concerns guests and takeovers. */
+  public HostRecord hosts() {
+    return hosts;
   }
 
   public int id() {
@@ -157,7 +157,7 @@ public final class FeederRecord {
    */
   void openSession(OpenSession request, long index, boolean asGuest) {
     if (asGuest) {
-      openGuestSession(request.getGuestOf());
+      hosts.openGuestSession(request.getGuestOf());
     }
     markSeen();
     row.setSession(index);
@@ -165,32 +165,21 @@ public final class FeederRecord {
     if (isNewEpoch) {
       startEpoch(request);
     }
+    // This compares the request with the stored host, which the next step replaces.
+    if (isNewEpoch && hosts.isTakeover(request)) {
+      source.takeOver(this, request);
+    }
     if (request.getLongRunning() && !asGuest) {
-      source.expectContact();
-      if (rules.tracksHosts()) {
-        row.setHost(request.getHost());
-      }
-      startFollowing();
-      if (rules.recordsLiveSince() && row.getLiveSince() == 0) {
-        row.setLiveSince(time.unixSeconds());
-      }
+      openLongRunningSession(request);
     }
   }
 
-  private void openGuestSession(String owner) {
-    if (!isGuest()) {
-      Guests.onArrived(row.getGuestBuilder(), owner, time);
-    } else if (rules.tracksHosts()) {
-      Guests.onInterrupted(row.getGuestBuilder(), ClusterTime.ofLastItem(row).unixSeconds());
-    }
-    // This is most likely the former owner's feeder. If not, the doubt must stay anyway.
-    FeederRecord former = source.findFormerOwner(owner);
-    if (former != null) {
-      GuestOrBuilder doubt = former.row.getGuestOrBuilder();
-      Guests.onNameLost(
-          row.getGuestBuilder(), doubt.getUnfedSince(), doubt.getUnservedLinksList(), "");
-      table.smallLinks().put(id(), table.smallLinks().of(former.id()));
-      source.removeFeeder(former);
+  private void openLongRunningSession(OpenSession request) {
+    source.expectContact();
+    hosts.recordHost(request);
+    startFollowing();
+    if (rules.recordsLiveSince() && row.getLiveSince() == 0) {
+      row.setLiveSince(time.unixSeconds());
     }
   }
 
@@ -201,25 +190,7 @@ public final class FeederRecord {
     }
     if (!isGuest() && rules.acceptsGuests()) {
       row.setAwaitsRepair(request.getAwaitsRepair());
-      if (request.getTakesOver() || isFromOtherHost(request)) {
-        source.takeOver(this, request);
-      }
     }
-  }
-
-  /** Notes the host of the current session, which may have been opened below level 11. */
-  public void observeHost(long host) {
-    if (rules.tracksHosts() && followsServer() && host != 0 && host != row.getHost()) {
-      row.setHost(host);
-    }
-  }
-
-  /** Returns false for a session from the same machine, or if either machine is unknown. */
-  boolean isFromOtherHost(OpenSession request) {
-    return request.getLongRunning()
-        && row.getHost() != 0
-        && request.getHost() != 0
-        && row.getHost() != request.getHost();
   }
 
   void endSession() {
@@ -288,6 +259,11 @@ public final class FeederRecord {
     return DhcpTime.ofUnixSeconds(row.getDifferencesOrBuilder().getBegan());
   }
 
+  /** Returns true if this epoch is an import that a running feeder will repair with a resync. */
+  boolean awaitsRepair() {
+    return row.getAwaitsRepair();
+  }
+
   public long resyncFirstSequence() {
     return row.getDifferencesOrBuilder().getFirstSequence();
   }
@@ -316,7 +292,7 @@ public final class FeederRecord {
     }
     row.setSyncOpen(false);
     if (isComplete) {
-      row.clearTakeoverGeneration();
+      hosts.finishTakeover();
     }
     return true;
   }
@@ -327,7 +303,7 @@ public final class FeederRecord {
    * @param until when both versions have expired, in seconds since 2000 by the server's clock
    */
   public void countDifference(LeaseKey lease, long until) {
-    evidenceChanges++;
+    countedDifferences++;
     ResyncDifferences.Builder differences = row.getDifferencesBuilder();
     long unixUntil = DhcpTime.toUnixSeconds(Math.min(until, DhcpTime.INFINITY));
     differences
@@ -343,15 +319,14 @@ public final class FeederRecord {
   public FeederRecord copyForDryRun() {
     Feeder.Builder copy = row.clone().setSyncOpen(true).setSyncGeneration(Long.MAX_VALUE);
     copy.getDifferencesBuilder().setBegan(Long.MAX_VALUE / 2);
-    if (isGuest()) {
-      Guests.onReplay(copy.getGuestBuilder(), false);
-    }
-    return new FeederRecord(copy, source, table);
+    FeederRecord dryRun = new FeederRecord(copy, source, table);
+    dryRun.hosts.endReplay();
+    return dryRun;
   }
 
   /** Returns a number that grows when an exchange counts a difference or changes a guest. */
   public long modifications() {
-    return evidenceChanges;
+    return countedDifferences + hosts.modifications();
   }
 
   // History.
@@ -450,51 +425,9 @@ public final class FeederRecord {
    * are converted, this is the clock that they are converted to.
    */
   public long clockAhead() {
-    return hasGuestClock()
-        ? convertedClockAhead()
+    return hosts.hasGuestClock()
+        ? hosts.convertedClockAhead()
         : ServerClock.secondsAhead(row.getClockOrBuilder());
-  }
-
-  /** Returns true for a guest whose times are converted to its owner's clock. */
-  public boolean hasGuestClock() {
-    return row.getGuestOrBuilder().hasClock();
-  }
-
-  /** Returns how many seconds the conversion subtracts from a guest's times. */
-  public long guestClockAhead() {
-    return ownGuestClockAhead() - convertedClockAhead();
-  }
-
-  private long ownGuestClockAhead() {
-    return ServerClock.credibleSecondsAhead(row.getGuestOrBuilder().getClockOrBuilder());
-  }
-
-  // Answers read the stored times by the owner's offset. But the guest's times do not follow a slow
-  // owner into the past, or its leases would expire when that clock is corrected.
-  private long convertedClockAhead() {
-    FeederRecord owner = source.findFeeder(row.getGuestOrBuilder().getOwner());
-    long ownerAhead =
-        owner == null ? 0 : ServerClock.credibleSecondsAhead(owner.row.getClockOrBuilder());
-    return Math.max(ownerAhead, Math.min(0, ownGuestClockAhead()));
-  }
-
-  /** Records a guest's clock from a batch. The parameters are as for {@link #observeClock}. */
-  public void observeGuestClock(long clockMillis, long stampMillis) {
-    if (rules.convertsGuestTimes() && ServerClock.isUsable(clockMillis)) {
-      boolean isFirst = !hasGuestClock();
-      ServerClock.observe(guestClock(), isFirst, clockMillis, stampMillis, time, rules);
-    }
-  }
-
-  /** Notes the CLT of a guest's exchange, by its own clock, which may show that it is ahead. */
-  public void observeGuestClt(long cltt) {
-    if (hasGuestClock() && cltt > time.second()) {
-      ServerClock.observeCltAhead(guestClock(), cltt - time.second());
-    }
-  }
-
-  private FeederClock.Builder guestClock() {
-    return Guests.clockOf(row.getGuestBuilder());
   }
 
   /** Returns the time by the clock of the feeder's server, in seconds since 2000. */
@@ -557,140 +490,5 @@ public final class FeederRecord {
     if (followsServer()) {
       coverage().rewind();
     }
-  }
-
-  // Two hosts.
-
-  /**
-   * Returns the first generation after a takeover, until the next complete resync ends; otherwise
-   * 0.
-   */
-  long takeoverGeneration() {
-    return row.getTakeoverGeneration();
-  }
-
-  /** Returns true if this epoch is an import that a running feeder will repair with a resync. */
-  boolean awaitsRepair() {
-    return row.getAwaitsRepair();
-  }
-
-  /**
-   * Notes that another host now uses this feeder's name.
-   *
-   * @param slowGuestId the id of the guest that this host was, if its clock was behind; otherwise 0
-   */
-  void changeHost(int slowGuestId) {
-    // The other guests must not count the clients that they served before this takeover.
-    row.setGrants(row.getGrants() + 1);
-    holdNextSweep();
-    if (rules.convertsGuestTimes()) {
-      row.setFormerGuestId(slowGuestId);
-    }
-  }
-
-  /** Makes the next complete resync put on hold what it omits or has in an older version. */
-  void holdNextSweep() {
-    row.setTakeoverGeneration(source.generation() + 1);
-  }
-
-  /** Returns true from a takeover until the end of the next complete resync. */
-  public boolean isTakingOver() {
-    return takeoverGeneration() != 0;
-  }
-
-  /** Returns true if this feeder's host has taken the name from one with a faster clock. */
-  public boolean followsFasterHost() {
-    return row.getFormerGuestId() != 0;
-  }
-
-  /** Returns true if this feeder's host was the guest with this id, and its clock was behind. */
-  public boolean wasSlowGuest(int id) {
-    return id != 0 && row.getFormerGuestId() == id;
-  }
-
-  /** Makes this new record stand for the host that has lost the owner's name. */
-  void becomeFormerOwner(String owner, List<Integer> links, String address) {
-    markSeen();
-    Guests.onArrived(row.getGuestBuilder(), owner, time);
-    Guests.onNameLost(row.getGuestBuilder(), time.unixSeconds(), links, address);
-  }
-
-  /** Notes a following feeder's grant or renewal on a link. The CLT is by its server's clock. */
-  public void countGrant(long cltt, int link) {
-    long granted = DhcpTime.toUnixSeconds(cltt) - clockAhead();
-    row.setGrants(row.getGrants() + 1)
-        .setLastGrant(Math.min(time.unixSeconds(), Math.max(row.getLastGrant(), granted)));
-    // The rows of a resync may come from a copy of the former owner's file. Any following feeder
-    // counts,
-    // because the standby of a pair grants nothing.
-    if (rules.tracksHosts() && !isResyncing() && source.hasGuests()) {
-      source.feeders().forEach(each -> each.onLinkServed(link));
-    }
-  }
-
-  private void onLinkServed(int link) {
-    if (row.getGuestOrBuilder().getUnservedLinksList().contains(link)) {
-      boolean hasFeeder = !Guests.isFormerOwner(row);
-      Guests.onLinkServed(row.getGuestBuilder(), link);
-      if (!hasFeeder && !Guests.isFormerOwner(row)) {
-        source.removeFeeder(this);
-      }
-    }
-  }
-
-  /** Notes the start or end of a guest's resync, which sweeps nothing. */
-  public void resyncAsGuest(Item item) {
-    Guests.onReplay(row.getGuestBuilder(), item.getBeginSync().getReplaysJournal());
-    if (item.hasEndSync()) {
-      Guests.onCaughtUp(row.getGuestBuilder());
-    }
-  }
-
-  /** Notes that this guest has served a client with a stored lease; see {@link Guests#onServed}. */
-  public void serveAsGuest(Duid client, int writer, boolean isCopy) {
-    evidenceChanges++;
-    Guests.onServed(source.view(), row.getGuestBuilder(), client, writer, isCopy, time);
-  }
-
-  /**
-   * Notes that this feeder has reported a client whose lease another feeder wrote. If that one is a
-   * guest that has served the client itself, both read the same server.
-   */
-  public void replaceGuest(int writer, Duid client) {
-    for (FeederRecord other : source.feeders()) {
-      if (other.id() == writer && writer != id() && Guests.hasServed(other.row, client)) {
-        evidenceChanges++;
-        Guests.onReplaced(other.row.getGuestBuilder());
-        if (isGuest()) {
-          Guests.inheritClients(row.getGuestBuilder(), other.row.getGuestOrBuilder());
-        }
-      }
-    }
-  }
-
-  /** Returns true unless this is a guest that seems to be an idle spare or a test copy. */
-  public boolean mayServeClients() {
-    return !isGuest() || Guests.mayServeClients(row);
-  }
-
-  /**
-   * Notes a change that a guest's resync has found. If its server made it while the guest was away,
-   * history may lack other changes of that time, because a resync has only the last of each lease.
-   *
-   * @param cltt in seconds since 2000, by the owner's clock
-   */
-  public void catchUpAsGuest(long cltt) {
-    long since = row.getGuestOrBuilder().getUnfedSince();
-    if (since != 0 && mayServeClients() && DhcpTime.toUnixSeconds(cltt) - clockAhead() >= since) {
-      evidenceChanges++;
-      gaps.addMissed(source.view(), Math.min(since, time.unixSeconds()));
-      Guests.onCaughtUp(row.getGuestBuilder());
-    }
-  }
-
-  /** Notes that this guest's server has ended or reassigned a lease that the cluster keeps. */
-  public void refuseAsGuest() {
-    evidenceChanges++;
-    Guests.onRefused(row.getGuestBuilder(), time);
   }
 }

@@ -42,7 +42,7 @@ public final class Resyncs {
     SourceRecord source = feeder.source();
     // The end of the resync changes both facts.
     boolean wasNew = source.isNew();
-    boolean followsTakeover = feeder.isTakingOver();
+    boolean followsTakeover = feeder.hosts().isTakingOver();
     if (!source.endResync(feeder, !item.getIncomplete())) {
       return false;
     }

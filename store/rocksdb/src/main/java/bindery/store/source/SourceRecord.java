@@ -190,7 +190,7 @@ public final class SourceRecord {
   void retireFeeder(FeederRecord feeder) {
     FeederRecord owner = findFeeder(feeder.view().getGuestOrBuilder().getOwner());
     if (table.rules.tracksHosts() && owner != null && Guests.hasServedClients(feeder.view())) {
-      owner.holdNextSweep();
+      owner.hosts().holdNextSweep();
     }
     removeFeeder(feeder);
   }
@@ -199,7 +199,7 @@ public final class SourceRecord {
   void takeOver(FeederRecord feeder, OpenSession request) {
     FeederRecord named = findFeeder(request.getFormerGuest());
     FeederRecord guest = named != null && named.isGuest() ? named : null;
-    int slowGuestId = guest != null && guest.guestClockAhead() < 0 ? guest.id() : 0;
+    int slowGuestId = guest != null && guest.hosts().guestClockAhead() < 0 ? guest.id() : 0;
     if (request.getTakesOver()) {
       long unknownFrom = unknownSince(feeder, guest);
       if (guest != null) {
@@ -207,9 +207,9 @@ public final class SourceRecord {
       }
       table.gaps.addMissed(row, unknownFrom);
     }
-    feeder.changeHost(slowGuestId);
+    feeder.hosts().changeHost(slowGuestId);
     // A container that is replaced on its machine leaves no second server behind.
-    boolean isReplacement = request.getIsRequested() && !feeder.isFromOtherHost(request);
+    boolean isReplacement = request.getIsRequested() && !feeder.hosts().isFromOtherHost(request);
     if (table.rules.tracksHosts() && !isReplacement) {
       addFormerOwner(feeder.name(), request.getFormerAddress());
     }
@@ -246,7 +246,7 @@ public final class SourceRecord {
         && findFeeder(name) == null
         && feeders.size() < table.rules.limits().feeders()) {
       FeederRecord former = addFeeder(name);
-      former.becomeFormerOwner(owner, links, address);
+      former.hosts().becomeFormerOwner(owner, links, address);
       List<Integer> small =
           links.stream().filter(link -> ServedLinks.isSmall(table.reader, link, id())).toList();
       table.smallLinks().put(former.id(), small);

@@ -64,7 +64,7 @@ public final class SweepHolds {
     long generation =
         jobs.find(job -> isCountingAfterTakeover(job) && job.getSweep().getSourceId() == source)
             .map(job -> job.getSweep().getGeneration())
-            .orElse(feeder.takeoverGeneration());
+            .orElse(feeder.hosts().takeoverGeneration());
     return generation != 0
         && lease.sources().stream()
             .anyMatch(each -> each.id() == source && each.generation() < generation);

@@ -54,7 +54,7 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
     // A wipe on a copy ends all leases of the owner, so a deletion counts only where clients are.
     return sender.source().hasGuest(stored.feeder())
         || ((!sender.isReplaying() || (sender.isGuest() && endsStoredGrant))
-            && (sender.mayServeClients() || lost.isReleaseBy(exchange.client())));
+            && (sender.hosts().mayServeClients() || lost.isReleaseBy(exchange.client())));
   }
 
   private boolean isCredibleAtLevel10(LeaseCandidate end, LeaseRecord stored) {
@@ -82,7 +82,8 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
     Tombstone end = put.tombstone();
     return (put.verdict() == Verdict.CURRENT_STATE || put.verdict() == Verdict.CORRECTION)
         && (stored != null
-            ? overlay.holds().isOnHold(sender.source().id(), stored) || sender.isTakingOver()
+            ? overlay.holds().isOnHold(sender.source().id(), stored)
+                || sender.hosts().isTakingOver()
             : end != null && end.omittedBy() == null);
   }
 }

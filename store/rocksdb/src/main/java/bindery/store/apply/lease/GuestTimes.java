@@ -17,10 +17,10 @@ final class GuestTimes {
 
   /** Returns the exchange itself unless its sender is a guest that reports its clock. */
   static DecodedExchange toOwnerClock(DecodedExchange exchange, FeederRecord sender) {
-    if (!sender.hasGuestClock()) {
+    if (!sender.hosts().hasGuestClock()) {
       return exchange;
     }
-    long ahead = sender.guestClockAhead();
+    long ahead = sender.hosts().guestClockAhead();
     if (!isRealTime(exchange, sender)) {
       return exchange.withTimes(
           time -> time - Math.max(0, ahead), exchange.cltt() - Math.max(0, ahead));
@@ -35,7 +35,9 @@ final class GuestTimes {
 
   /** Returns true if a converted exchange has just happened, and so follows all that is stored. */
   static boolean hasJustHappened(DecodedExchange converted, FeederRecord guest) {
-    return guest.hasGuestClock() && isRealTime(converted, guest) && guest.isFresh(converted.cltt());
+    return guest.hosts().hasGuestClock()
+        && isRealTime(converted, guest)
+        && guest.isFresh(converted.cltt());
   }
 
   /** Returns false for the rows of a resync. */

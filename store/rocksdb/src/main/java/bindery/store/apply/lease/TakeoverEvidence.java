@@ -25,7 +25,7 @@ record TakeoverEvidence(
     } else if (sender.followsServer() && decision.applies() && lease.isPut()) {
       LeaseRecord stored = lease.existing();
       if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
-        sender.countGrant(exchange.cltt(), decision.link());
+        sender.hosts().countGrant(exchange.cltt(), decision.link());
       }
       boolean isRenewal =
           stored != null && lease.belongsTo(exchange.client()) && stored.isLive(exchange.cltt());
@@ -50,7 +50,7 @@ record TakeoverEvidence(
         && (sender.isGuest()
             ? exchange.cltt() >= stored.cltt()
             : sender.followsServer() && exchange.cltt() == stored.cltt())) {
-      sender.replaceGuest(stored.feeder(), client);
+      sender.hosts().replaceGuest(stored.feeder(), client);
     }
   }
 
@@ -58,20 +58,20 @@ record TakeoverEvidence(
     Duid client = exchange.client();
     LeaseRecord earlier = client == null ? null : earlierLease(decision, client);
     if (client != null && earlier != null) {
-      sender.serveAsGuest(client, earlier.feeder(), exchange.copy());
+      sender.hosts().serveAsGuest(client, earlier.feeder(), exchange.copy());
     }
     LeaseRecord stored = decision.existing();
     if (decision.applies()
         && !GuestTimes.isRealTime(exchange, sender)
         && (stored == null || exchange.cltt() > stored.cltt())) {
-      sender.catchUpAsGuest(exchange.cltt());
+      sender.hosts().catchUpAsGuest(exchange.cltt());
     }
     if (!overlay.rules().disputesEachLease()
         && !decision.applies()
         && stored != null
         && stored.isLive(sender.time().second())
         && isChange(decision.candidate(), stored)) {
-      sender.refuseAsGuest();
+      sender.hosts().refuseAsGuest();
     }
   }
 

@@ -102,7 +102,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
   // The former owner's last grants are in the future only because its clock was ahead. The new
   // owner's old rows and their expiry must not end them, but a client's own exchange may.
   private boolean isFromFasterHost(LeaseCandidate lease, LeaseRecord stored) {
-    return sender.followsFasterHost()
+    return sender.hosts().followsFasterHost()
         && !sender.isFresh(exchange.cltt())
         && !lease.isReleaseBy(exchange.client())
         && isOnHold(stored);
@@ -134,7 +134,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
   private boolean undoesRelease(LeaseCandidate put, Tombstone end) {
     Duid client = exchange.client();
     return overlay.rules().protectsUnseenReleases()
-        && sender.isTakingOver()
+        && sender.hosts().isTakingOver()
         && put.isPut()
         && client != null
         && client.equals(end.client())
@@ -151,7 +151,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
     int source = sender.source().id();
     return overlay.holds().isOnHold(source, stored)
         || (overlay.holds().precedesTakeover(sender, stored)
-            && !(sender.wasSlowGuest(stored.feeder()) && sender.isLastRow(exchange)));
+            && !(sender.hosts().wasSlowGuest(stored.feeder()) && sender.isLastRow(exchange)));
   }
 
   /**
