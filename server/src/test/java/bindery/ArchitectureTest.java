@@ -255,7 +255,7 @@ final class ArchitectureTest {
           .resideInAnyPackage("bindery.store..", "bindery.raft..", "bindery.node..");
 
   @ArchTest
-  static final ArchRule FILE_USES_ONLY_THE_JDK =
+  static final ArchRule BASE_USES_ONLY_THE_JDK_AND_MODEL =
       classes()
           .that()
           .resideInAPackage("bindery.base..")
@@ -440,21 +440,32 @@ final class ArchitectureTest {
                   HasOwner.Predicates.With.owner(
                       HasName.Predicates.name("bindery.store.row.LeaseRecord"))));
 
-  /** The only class that may build or change each message of a source's row. */
-  private static final Map<String, String> OWNERS_IN_SOURCE_ROW =
-      Map.of(
-          "Source", "source.SourceRecord",
-          "Feeder", "source.FeederRecord",
-          "ResyncDifferences", "source.FeederRecord",
-          "FeederCoverage", "source.CoverageRecord",
-          "FeederClock", "model.ServerClock",
-          "Guest", "model.Guests");
+  /** Matches the accessors of the fields of a feeder that concern two hosts. */
+  private static final String HOST_FIELDS =
+      "Feeder\\$Builder\\.(get|has|set|clear|merge)"
+          + "(Host|TakeoverGeneration|FormerGuestId|Grants|LastGrant|Guest)(Or)?(Builder)?\\(.*";
 
-  // Only FeederRecord can get the nested builders, so only it can let their owners change a row.
+  /** The only class that may build or change each part of a source's row. */
+  private static final Map<String, String> OWNERS_IN_SOURCE_ROW =
+      Map.ofEntries(
+          Map.entry(builderOf("Source"), "source.SourceRecord"),
+          Map.entry("(?!" + HOST_FIELDS + ")" + builderOf("Feeder"), "source.FeederRecord"),
+          Map.entry(HOST_FIELDS, "source.HostRecord"),
+          Map.entry(builderOf("ResyncDifferences"), "source.FeederRecord"),
+          Map.entry(builderOf("FeederCoverage"), "source.CoverageRecord"),
+          Map.entry(builderOf("FeederClock"), "model.ServerClock"),
+          Map.entry(builderOf("Guest"), "model.Guests"));
+
+  private static String builderOf(String message) {
+    return message + "(\\$Builder\\..*|\\.(new|to)Builder.*)";
+  }
+
+  // Only FeederRecord and its HostRecord can get the nested builders, so only they can let their
+  // owners change a row.
   @ArchTest
   static void messagesOfASourceRow_areChangedOnlyByTheirOwners(JavaClasses program) {
     OWNERS_IN_SOURCE_ROW.forEach(
-        (message, owner) ->
+        (members, owner) ->
             noClasses()
                 .that(DescribedPredicate.not(inOneOf(GENERATED)))
                 .and()
@@ -463,9 +474,7 @@ final class ArchitectureTest {
                 .accessTargetWhere(
                     JavaAccess.Predicates.target(
                         HasName.AndFullName.Predicates.fullNameMatching(
-                            "bindery\\.log\\.v1\\."
-                                + message
-                                + "(\\$Builder\\..*|\\.(new|to)Builder.*)")))
+                            "bindery\\.log\\.v1\\." + members)))
                 .because(owner + " names each change as an event, and keeps the invariants")
                 .check(program));
   }

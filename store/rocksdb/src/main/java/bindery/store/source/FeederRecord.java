@@ -124,7 +124,7 @@ public final class FeederRecord {
   }
 
   public boolean isGuest() {
-    return row.hasGuest();
+    return view().hasGuest();
   }
 
   public boolean followsServer() {
@@ -241,7 +241,7 @@ public final class FeederRecord {
 
   /** Returns true while the feeder may send old rows of a journal. */
   public boolean isReplaying() {
-    return isGuest() ? row.getGuestOrBuilder().getIsReplaying() : isResyncing();
+    return isGuest() ? view().getGuestOrBuilder().getIsReplaying() : isResyncing();
   }
 
   /** Returns true unless a later row of a journal may still undo the exchange. */
