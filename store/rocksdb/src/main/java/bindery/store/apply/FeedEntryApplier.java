@@ -16,6 +16,7 @@ import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
+import bindery.store.apply.lease.ExchangeResult;
 import bindery.store.apply.lease.LeaseRehomer;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
@@ -277,13 +278,13 @@ final class FeedEntryApplier {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
         feeder.observeClt(DhcpTime.ofUnixSeconds(item.getExchange().getCltt()));
-        ItemResult.Builder result =
+        ExchangeResult result =
             part.applier().apply(prefetcher, i, feeder.origin(sequence), feeder);
         part.coveredPrefixes().endInsideNewGrants(source);
-        if (result == null || result.getOutcome() != ItemResult.Outcome.REJECTED) {
+        if (!result.isRejected()) {
           source.acceptExchange();
         }
-        yield result;
+        yield result.toItemResult();
       }
       case UNCHANGED -> applyUnchanged(item.getUnchanged(), source, feeder.origin(sequence));
       case BEGIN_SYNC -> {
@@ -319,11 +320,10 @@ final class FeedEntryApplier {
     return switch (item.getKindCase()) {
       case EXCHANGE -> {
         guest.hosts().observeGuestClt(DhcpTime.ofUnixSeconds(item.getExchange().getCltt()));
-        ItemResult.Builder result =
-            part.applier().apply(prefetcher, i, guest.origin(sequence), guest);
+        ExchangeResult result = part.applier().apply(prefetcher, i, guest.origin(sequence), guest);
         guest.source().recordGuestExchange();
         var unused = part.overlay().takeGrantsDuringHold(); // they end no prefix on hold
-        yield result;
+        yield result.toItemResult();
       }
       case UNCHANGED -> resultOf(item.getUnchanged());
       case BEGIN_SYNC, END_SYNC -> {

@@ -2,7 +2,6 @@ package bindery.store.apply;
 
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Item;
-import bindery.log.v1.ItemResult;
 import bindery.log.v1.Job;
 import bindery.log.v1.Sweep;
 import bindery.log.v1.Unchanged;
@@ -11,6 +10,7 @@ import bindery.store.apply.diagnostics.RecentLinkHints;
 import bindery.store.apply.job.RehomingJobs;
 import bindery.store.apply.lease.ExchangeApplier;
 import bindery.store.apply.lease.ExchangePrefetcher;
+import bindery.store.apply.lease.ExchangeResult;
 import bindery.store.apply.lease.LeaseDecision;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.Overlay;
@@ -36,7 +36,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the exchanges of one feed batch that would change no row of a snapshot, and replaces each
@@ -157,12 +156,11 @@ public final class UnchangedDetector {
           marked.clear();
           dependsOnHold = false;
           long before = overlay.modifications() + samples + sender.modifications();
-          ItemResult.Builder outcome = applier.apply(prefetcher, next, origin, sender);
+          ExchangeResult outcome = applier.apply(prefetcher, next, origin, sender);
           if (before == overlay.modifications() + samples + sender.modifications()
               && !dependsOnHold
-              && (outcome == null
-                  || (outcome.getOutcome() == ItemResult.Outcome.STALE
-                      && outcome.getConflictsCount() == 0))) {
+              && !outcome.isRejected()
+              && outcome.conflicts().isEmpty()) {
             result.set(next, unchanged(outcome));
           }
         }
@@ -215,15 +213,14 @@ public final class UnchangedDetector {
     }
   }
 
-  private Item unchanged(ItemResult.@Nullable Builder stale) {
+  private Item unchanged(ExchangeResult outcome) {
     Unchanged.Builder unchanged =
         Unchanged.newBuilder()
             .setLeases(ByteString.copyFrom(marked.array(), 0, marked.size()))
             .setSyncGeneration(source.generation())
-            .setSweepSteps(source.sweepSteps());
-    if (stale != null) {
-      unchanged.addAllStaleLeases(stale.getStaleLeasesList()).setNewerCltt(stale.getNewerCltt());
-    }
+            .setSweepSteps(source.sweepSteps())
+            .addAllStaleLeases(outcome.staleLeases())
+            .setNewerCltt(outcome.newerCltt());
     return Item.newBuilder().setUnchanged(unchanged).build();
   }
 }

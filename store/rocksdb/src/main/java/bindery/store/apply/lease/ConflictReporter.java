@@ -1,7 +1,6 @@
 package bindery.store.apply.lease;
 
 import bindery.log.v1.Conflict;
-import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.Operation;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
@@ -90,11 +89,10 @@ final class ConflictReporter {
   }
 
   /**
-   * Adds the conflicts to the result of the applied exchange. A lease against which a put has lost
-   * is marked, so that no sweep removes it while the feeder asks its server.
+   * Returns the conflicts of the applied exchange. A lease against which a put has lost is marked,
+   * so that no sweep removes it while the feeder asks its server.
    */
-  ItemResult.@Nullable Builder addConflicts(
-      ItemResult.@Nullable Builder result, ExchangeApplier.Marker marker) {
+  List<Conflict> report(ExchangeApplier.Marker marker) {
     Map<LeaseKey, Conflict> conflicts = new LinkedHashMap<>();
     for (LeaseDecision decision : doubted) {
       if (!decision.applies() && decision.update().operation() == Operation.PUT) {
@@ -123,13 +121,7 @@ final class ConflictReporter {
         addPredecessors(decision, conflicts);
       }
     }
-    if (conflicts.isEmpty()) {
-      return result;
-    }
-    return (result == null
-            ? ItemResult.newBuilder().setOutcome(ItemResult.Outcome.ACCEPTED)
-            : result)
-        .addAllConflicts(conflicts.values());
+    return List.copyOf(conflicts.values());
   }
 
   private @Nullable BindingKey bindingOf(LeaseKey lease) {
