@@ -53,7 +53,10 @@ final class HistoryReport {
     LeaseTimeline read(long from, long to);
   }
 
-  LeaseHistoryResponse ofAddress(LeaseHistoryRequest request, Ipv6Prefix address) {
+  /** Holds a response, and what its search has matched. */
+  record Result(LeaseHistoryResponse.Builder response, SearchMatches matches) {}
+
+  Result ofAddress(LeaseHistoryRequest request, Ipv6Prefix address) {
     TimelineSource source = (from, to) -> snapshot.view().timeline(address, from, to);
     LeaseHistoryResponse.Builder response = build(request, source);
     if (!request.getAt().isEmpty() || !request.getFrom().isEmpty()) {
@@ -61,36 +64,32 @@ final class HistoryReport {
       HolderChangeWarning.find(source, asked.from(), asked.to(), snapshot.now())
           .ifPresent(response.getSummaryBuilder()::addWarnings);
     }
-    return response
-        .setAddress(address.length() == 128 ? address.address().toString() : address.toString())
-        .build();
+    response.setAddress(
+        address.length() == 128 ? address.address().toString() : address.toString());
+    return new Result(response, SearchMatches.NONE);
   }
 
-  LeaseHistoryResponse ofSubscriber(
-      LeaseHistoryRequest request, LeaseSearch search, int limit, ScanPacer pacer) {
+  Result ofSubscriber(LeaseHistoryRequest request, LeaseSearch search, int limit, ScanPacer pacer) {
     StoreView view = snapshot.view();
+    Range range = parseRange(request);
+    pacer.expectRows(view.bindingsEstimate());
+    SearchMatches current = search.visit(view.search(pacer::onRow), (binding, lease) -> true);
+    LeaseSearch.History history = search.history(current, view, range.from(), range.to(), pacer);
+    SearchMatches matches = history.matches();
     LeaseHistoryResponse.Builder response =
-        build(
-            request,
-            (from, to) -> {
-              pacer.expectRows(view.bindingsEstimate());
-              search.visit(view.search(pacer::onRow), (binding, lease) -> true);
-              return search.timeline(view, from, to, pacer).limitedTo(limit);
-            });
-    if (search.matched().isEmpty()) {
+        build(request, range, history.timeline().limitedTo(limit));
+    if (matches.isEmpty()) {
       SearchKeyParser.refuseBadAddress(request.getSearch().getAny());
     }
-    if (search.dependsOnRelayData() && search.hasOmittedPeriodWithoutRelayData()) {
+    if (matches.dependsOnRelayData() && history.omitsPeriodWithoutRelayData()) {
       response
           .getSummaryBuilder()
           .addRelayDataWarnings(
               "a client of this line also held a lease without relay data during this time, which a"
                   + " search by line omits; search by its DUID");
     }
-    return response
-        .addAllInterpretations(search.interpretations())
-        .addAllMatched(search.matched())
-        .build();
+    response.addAllInterpretations(search.interpretations()).addAllMatched(matches.descriptions());
+    return new Result(response, matches);
   }
 
   /**
@@ -128,7 +127,11 @@ final class HistoryReport {
    */
   LeaseHistoryResponse.Builder build(LeaseHistoryRequest request, TimelineSource source) {
     Range range = parseRange(request);
-    LeaseTimeline timeline = source.read(range.from(), range.to());
+    return build(request, range, source.read(range.from(), range.to()));
+  }
+
+  private LeaseHistoryResponse.Builder build(
+      LeaseHistoryRequest request, Range range, LeaseTimeline timeline) {
     if (request.getAt().isEmpty() && request.getTo().isEmpty()) {
       range = new Range(range.from(), Math.max(range.from(), lastConfirmed(timeline)));
     }

@@ -98,38 +98,47 @@ public final class LeaseLookup implements AutoCloseable {
           LeaseSearch search = parse(request);
           out.accept(
               LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
-          LookupSummary.Builder summary =
+          Found found =
               read(
                   search.needsScan() ? limits.scans : null,
                   pacer,
                   snapshot -> {
                     pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
-                    search.visit(
-                        snapshot.view().search(pacer::onRow),
-                        (binding, lease) ->
-                            leases.add(snapshot, binding, lease, pacer::reserveMemory));
+                    SearchMatches matches =
+                        search.visit(
+                            snapshot.view().search(pacer::onRow),
+                            (binding, lease) ->
+                                leases.add(snapshot, binding, lease, pacer::reserveMemory));
                     if (leases.count() == 0
                         && request.getIncludeLast()
                         && SearchKeyParser.isExact(request)) {
-                      last.addAll(lastPeriods(search, snapshot, pacer));
+                      LeaseSearch.History history = wholeHistory(search, matches, snapshot, pacer);
+                      last.addAll(new HistoryReport(snapshot).lastPeriods(history.timeline()));
+                      matches = history.matches();
                     }
-                    if (search.matched().isEmpty()) {
+                    if (matches.isEmpty()) {
                       SearchKeyParser.refuseBadAddress(request.getAny());
                     }
-                    return leases.summary(snapshot);
+                    return new Found(matches, leases.summary(snapshot));
                   });
           boolean mayScan = search.needsScan() || waitsForCount;
-          warnOfMissingRelayData(search, summary, mayScan, pacer);
-          leases.addOutcome(search.matched(), last);
-          leases.finish(summary);
+          warnOfMissingRelayData(search, found.matches(), found.summary(), mayScan, pacer);
+          leases.addOutcome(found.matches().descriptions(), last);
+          leases.finish(found.summary());
         });
   }
 
+  private record Found(SearchMatches matches, LookupSummary.Builder summary) {}
+
   // The count can take a permit, so the caller must hold none.
   private void warnOfMissingRelayData(
-      LeaseSearch search, LookupSummary.Builder summary, boolean mayScan, ScanPacer pacer) {
-    if (!search.dependsOnRelayData()
-        || search.hasFoundLiveLease(DhcpTime.ofUnixSeconds(summary.getTime()))) {
+      LeaseSearch search,
+      SearchMatches matches,
+      LookupSummary.Builder summary,
+      boolean mayScan,
+      ScanPacer pacer) {
+    if (!matches.dependsOnRelayData()
+        || matches.hasLiveLease(DhcpTime.ofUnixSeconds(summary.getTime()))) {
       return;
     }
     long lacking;
@@ -174,16 +183,14 @@ public final class LeaseLookup implements AutoCloseable {
     }
   }
 
-  private List<HoldingPeriod> lastPeriods(
-      LeaseSearch search, LookupSnapshot snapshot, ScanPacer pacer) {
+  private LeaseSearch.History wholeHistory(
+      LeaseSearch search, SearchMatches current, LookupSnapshot snapshot, ScanPacer pacer) {
     snapshot.view().setTimelineMemory(pacer::reserveMemory);
     // A search that scanned the bindings already holds a permit.
     boolean needsPermit = !search.needsScan() && search.address().isEmpty();
-    return new HistoryReport(snapshot)
-        .lastPeriods(
-            pacer.withPermit(
-                needsPermit ? limits.scans : null,
-                () -> search.timeline(snapshot.view(), 0, snapshot.now(), pacer)));
+    return pacer.withPermit(
+        needsPermit ? limits.scans : null,
+        () -> search.history(current, snapshot.view(), 0, snapshot.now(), pacer));
   }
 
   /** Sends all leases of one snapshot, ordered by link and client. The consumer must keep none. */
@@ -288,19 +295,22 @@ public final class LeaseLookup implements AutoCloseable {
                       List.of(
                           new SearchKey.ByPrefix(
                               SearchKeyParser.parseAddress(request.getAddress()))));
-          LeaseHistoryResponse.Builder history = confirmedHistory(request, search, pacer);
-          warnOfMissingRelayData(search, history.getSummaryBuilder(), /* mayScan= */ true, pacer);
+          HistoryReport.Result result = confirmedHistory(request, search, pacer);
+          LeaseHistoryResponse.Builder history = result.response();
+          warnOfMissingRelayData(
+              search, result.matches(), history.getSummaryBuilder(), /* mayScan= */ true, pacer);
           results.set(history.getPeriodsCount());
           out.accept(history.build());
         });
   }
 
   // Feeders confirm every few seconds, so a short wait turns "unknown" into an answer.
-  private LeaseHistoryResponse.Builder confirmedHistory(
+  private HistoryReport.Result confirmedHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
-    LeaseHistoryResponse.Builder history = readHistory(request, search, pacer);
+    HistoryReport.Result first = readHistory(request, search, pacer);
+    LeaseHistoryResponse.Builder history = first.response();
     if (isConfirmed(history) || context.confirmationWait().isZero()) {
-      return history;
+      return first;
     }
     // "now" must not move on while the lookup waits.
     boolean hasStart = !request.getAt().isEmpty() || !request.getFrom().isEmpty();
@@ -320,9 +330,14 @@ public final class LeaseLookup implements AutoCloseable {
       } catch (InterruptedException e) {
         throw LookupException.interrupted();
       }
-      history = needsScan ? readCoverage(fixed, search, pacer) : readHistory(fixed, search, pacer);
+      history =
+          needsScan
+              ? readCoverage(fixed, search, first.matches(), pacer)
+              : readHistory(fixed, search, pacer).response();
     }
-    return needsScan ? readHistory(fixed, search, pacer) : history;
+    return needsScan
+        ? readHistory(fixed, search, pacer)
+        : new HistoryReport.Result(history, first.matches());
   }
 
   private static boolean isConfirmed(LeaseHistoryResponse.Builder history) {
@@ -331,16 +346,16 @@ public final class LeaseLookup implements AutoCloseable {
   }
 
   private LeaseHistoryResponse.Builder readCoverage(
-      LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
+      LeaseHistoryRequest request, LeaseSearch search, SearchMatches matches, ScanPacer pacer) {
     try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
       snapshot.view().setTimelineMemory(pacer::reserveMemory);
       return new HistoryReport(snapshot)
-          .build(request, (from, to) -> search.coverage(snapshot.view(), from, to))
+          .build(request, (from, to) -> search.coverage(matches, snapshot.view(), from, to))
           .clearPeriods();
     }
   }
 
-  private LeaseHistoryResponse.Builder readHistory(
+  private HistoryReport.Result readHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
     return pacer.withPermit(
         search.address().isPresent() ? null : limits.scans,
@@ -354,8 +369,7 @@ public final class LeaseLookup implements AutoCloseable {
                 .orElseGet(
                     () ->
                         report.ofSubscriber(
-                            request, search, (int) limit(request.getSearch()), pacer))
-                .toBuilder();
+                            request, search, (int) limit(request.getSearch()), pacer));
           }
         });
   }

@@ -10,6 +10,7 @@ import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.SubscriberTimelineReader;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
+import bindery.store.scan.BindingDetails.LeaseDetails;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BytePattern;
 import java.util.ArrayList;
@@ -23,22 +24,23 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds the current and past leases for all interpretations of one value, and remembers which of
- * them matched. Serves one lookup.
+ * Finds the current and past leases for all interpretations of one value. It is immutable: each
+ * read returns what it has matched.
  */
 final class LeaseSearch {
   private static final int CLIENTS_MAX = 100_000;
 
   private final List<SearchKey> keys;
-  private final Set<SearchKey> matched = new HashSet<>();
-  // The stored leases that matched, and their clients. One more than a timeline reads is enough.
-  private final Map<LeaseKey, Duid> stored = new LinkedHashMap<>();
-  private long lastValidEnd = Long.MIN_VALUE;
 
-  // The clients of the timeline's leases that matched at any time, and those that held one of these
-  // leases without relay data during the timeline's range.
-  private final Set<Duid> matchedClients = new HashSet<>();
-  private final Set<Duid> clientsWithoutRelayData = new HashSet<>();
+  /**
+   * Holds the periods that a search has found.
+   *
+   * @param matches what the stored leases and these periods have matched
+   * @param omitsPeriodWithoutRelayData true if a matching client also had a period without a line
+   *     during the time range, which did not match
+   */
+  record History(
+      LeaseTimeline timeline, SearchMatches matches, boolean omitsPeriodWithoutRelayData) {}
 
   LeaseSearch(List<SearchKey> keys) {
     this.keys = keys;
@@ -74,16 +76,6 @@ final class LeaseSearch {
     return keys.stream().map(SearchKey::description).toList();
   }
 
-  List<String> matched() {
-    return keys.stream().filter(matched::contains).map(SearchKey::description).toList();
-  }
-
-  /** Returns true if the value may be a line or relay, and has matched nothing else. */
-  boolean dependsOnRelayData() {
-    return keys.stream().anyMatch(SearchKey::needsRelayData)
-        && matched.stream().allMatch(SearchKey::needsRelayData);
-  }
-
   /**
    * Lists the identifiers that find a lease without relay data, for advice. Omits what the user has
    * most likely just typed, which is the first interpretation of the value.
@@ -102,68 +94,72 @@ final class LeaseSearch {
     return "address, DUID, MAC address or host name";
   }
 
-  /** Returns true if a {@link #visit} found a lease that is live at that second since 2000. */
-  boolean hasFoundLiveLease(long now) {
-    return lastValidEnd > now;
-  }
-
-  /** Returns true if the {@link #timeline} omits a period that a matching client had no line in. */
-  boolean hasOmittedPeriodWithoutRelayData() {
-    return Stream.concat(matchedClients.stream(), stored.values().stream())
-        .anyMatch(clientsWithoutRelayData::contains);
-  }
-
-  /** Visits each stored lease that matches, including expired ones. */
-  void visit(BindingSearch bindings, BindingSearch.Visitor visitor) {
-    // A lease is reported for the first key that matches it, so no set of results is needed.
-    List<SearchKey> searched = new ArrayList<>();
-    BindingSearch.Visitor once =
-        (binding, lease) -> {
-          if (matches(searched, binding, lease.stored())
-              || !matches(keys, binding, lease.stored())) {
-            return true;
-          }
-          if (stored.size() <= SubscriberTimelineReader.LEASES_MAX) {
-            stored.put(lease.stored().key(), binding.key().client());
-          }
-          lastValidEnd = Math.max(lastValidEnd, lease.stored().validEnd());
-          return visitor.visit(binding, lease);
-        };
+  /** Visits each stored lease that matches, including expired ones, until the visitor stops. */
+  SearchMatches visit(BindingSearch bindings, BindingSearch.Visitor visitor) {
+    MatchCollector collector = new MatchCollector(visitor);
     for (SearchKey key : keys) {
       if (key instanceof SearchKey.Indexed indexed) {
-        if (!indexed.search(bindings, once)) {
-          return;
+        if (!indexed.search(bindings, collector)) {
+          return collector.result();
         }
-        searched.add(key);
+        collector.searched.add(key);
       }
     }
     List<SearchKey> scanned = keys.stream().filter(SearchKey.Scanned.class::isInstance).toList();
     if (scanned.stream().anyMatch(key -> key.patterns().isEmpty())) {
-      bindings.all(once);
+      bindings.all(collector);
     } else if (!scanned.isEmpty()) {
-      bindings.containing(patterns(scanned.stream()), once);
+      bindings.containing(patterns(scanned.stream()), collector);
     }
+    return collector.result();
   }
 
   /**
-   * Reads the timeline, after a {@link #visit} of the same snapshot unless this is an address.
-   * Times are seconds since 2000.
+   * Reads the history. Times are seconds since 2000.
+   *
+   * @param current the stored leases that match in the same snapshot
    */
-  LeaseTimeline timeline(StoreView view, long from, long to, ScanPacer pacer) {
+  History history(SearchMatches current, StoreView view, long from, long to, ScanPacer pacer) {
     if (address().isPresent()) {
-      return view.timeline(address().orElseThrow(), from, to);
+      return new History(view.timeline(address().orElseThrow(), from, to), current, false);
     }
+    Set<SearchKey> matched = new HashSet<>(current.matchedKeys());
+    Set<Duid> matchedClients = new HashSet<>();
+    Set<Duid> clientsWithoutRelayData = new HashSet<>();
     SubscriberTimelineReader reader =
-        view.subscriberTimeline(period -> matchesAndNote(period, from, to));
-    stored.forEach(reader::add);
+        view.subscriberTimeline(
+            period -> {
+              Optional<SearchKey> key = firstMatch(period);
+              Duid client = period.binding().client();
+              if (key.isPresent()) {
+                matched.add(key.get());
+                addBounded(matchedClients, client);
+              } else if (period.relayData().isEmpty()
+                  && period.since() <= to
+                  && period.until() >= from) {
+                addBounded(clientsWithoutRelayData, client);
+              }
+              return key.isPresent();
+            });
+    current.stored().forEach(reader::add);
     reader.scan(patterns(keys.stream()), from, to, pacer::onRow);
-    return reader.read(from, to);
+    LeaseTimeline timeline = reader.read(from, to);
+    return new History(
+        timeline,
+        new SearchMatches(keys, matched, current.stored(), current.lastValidEnd()),
+        Stream.concat(matchedClients.stream(), current.stored().values().stream())
+            .anyMatch(clientsWithoutRelayData::contains));
   }
 
-  /** Like {@link #timeline}, but without a scan. Only the sources' unknown times are reliable. */
-  LeaseTimeline coverage(StoreView view, long from, long to) {
-    SubscriberTimelineReader reader = view.subscriberTimeline(this::matches);
-    stored.forEach(reader::add);
+  /**
+   * Like {@link #history}, but without a scan. Only the sources' unknown times are reliable.
+   *
+   * @param earlier the stored leases that matched in this snapshot or an earlier one
+   */
+  LeaseTimeline coverage(SearchMatches earlier, StoreView view, long from, long to) {
+    SubscriberTimelineReader reader =
+        view.subscriberTimeline(period -> firstMatch(period).isPresent());
+    earlier.stored().forEach(reader::add);
     return reader.read(from, to);
   }
 
@@ -181,25 +177,14 @@ final class LeaseSearch {
     return patterns;
   }
 
-  private boolean matchesAndNote(Period period, long from, long to) {
-    boolean isMatch = matches(period);
-    Duid client = period.binding().client();
-    if (isMatch) {
-      addBounded(matchedClients, client);
-    } else if (period.relayData().isEmpty() && period.since() <= to && period.until() >= from) {
-      addBounded(clientsWithoutRelayData, client);
-    }
-    return isMatch;
-  }
-
   private static void addBounded(Set<Duid> clients, Duid client) {
     if (clients.size() < CLIENTS_MAX) {
       clients.add(client);
     }
   }
 
-  private boolean matches(Period period) {
-    return matches(
+  private Optional<SearchKey> firstMatch(Period period) {
+    return firstMatch(
         keys,
         new BindingDetails(
             period.binding(),
@@ -212,10 +197,47 @@ final class LeaseSearch {
             period.lease(), period.until(), period.until(), period.cltt(), period.description()));
   }
 
-  private boolean matches(List<SearchKey> candidates, BindingDetails binding, StoredLease lease) {
-    Optional<SearchKey> first =
-        candidates.stream().filter(key -> key.matches(binding, lease)).findFirst();
-    first.ifPresent(matched::add);
-    return first.isPresent();
+  private static Optional<SearchKey> firstMatch(
+      List<SearchKey> candidates, BindingDetails binding, StoredLease lease) {
+    return candidates.stream().filter(key -> key.matches(binding, lease)).findFirst();
+  }
+
+  /**
+   * Passes each matching lease to a visitor once. A lease is reported for the first key that finds
+   * it, so no set of results is needed.
+   */
+  private final class MatchCollector implements BindingSearch.Visitor {
+    private final BindingSearch.Visitor visitor;
+    private final List<SearchKey> searched = new ArrayList<>();
+    private final Set<SearchKey> matched = new HashSet<>();
+    private final Map<LeaseKey, Duid> stored = new LinkedHashMap<>();
+    private long lastValidEnd = Long.MIN_VALUE;
+
+    MatchCollector(BindingSearch.Visitor visitor) {
+      this.visitor = visitor;
+    }
+
+    @Override
+    public boolean visit(BindingDetails binding, LeaseDetails lease) {
+      if (matches(searched, binding, lease.stored()) || !matches(keys, binding, lease.stored())) {
+        return true;
+      }
+      // One more than a timeline reads is enough.
+      if (stored.size() <= SubscriberTimelineReader.LEASES_MAX) {
+        stored.put(lease.stored().key(), binding.key().client());
+      }
+      lastValidEnd = Math.max(lastValidEnd, lease.stored().validEnd());
+      return visitor.visit(binding, lease);
+    }
+
+    private boolean matches(List<SearchKey> candidates, BindingDetails binding, StoredLease lease) {
+      Optional<SearchKey> first = firstMatch(candidates, binding, lease);
+      first.ifPresent(matched::add);
+      return first.isPresent();
+    }
+
+    SearchMatches result() {
+      return new SearchMatches(keys, matched, stored, lastValidEnd);
+    }
   }
 }
