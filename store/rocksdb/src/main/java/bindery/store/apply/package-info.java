@@ -1,8 +1,13 @@
 /**
  * The rules that turn a log entry into row changes. Start with {@code LogEntryApplier}.
  *
- * <p>Test fixtures start at the newest level, and a test of an older rule names its level. The
- * comment of each test says what it checks. The tests cover these levels:
+ * <p>A call such as {@code rules.storesMarks()} asks whether the cluster's level has a rule. At the
+ * newest level, each of these predicates is true, except {@code namesFormerBindings}. The other
+ * branches and the classes with a level in their name serve only older levels.
+ *
+ * <p>The example tests are in the package of their rule, and their fixtures in this one. The
+ * fixtures start at the newest level, and a test of an older rule names its level. The comment of
+ * each test says what it checks. The tests cover these levels:
  *
  * <ul>
  *   <li>The newest, or the named one: the examples in {@code *RulesTest} and the history tests,
@@ -13,7 +18,7 @@
  *   <li>All, mostly the newest, with upgrades: {@code ApplyPropertiesTest}, {@code ApplyReplayTest}
  *       and {@code RandomLogTest}.
  *   <li>Those of the recorded releases: {@code ReleasedRulesTest} and {@code ReleasedRulesLong}.
- *   <li>Up to 2: {@code ApplyModelTest}.
+ *   <li>Only 1 and 2: {@code ApplyModelTest}.
  *   <li>5 to the newest: {@code LevelComparisonTest}.
  *   <li>6 to the newest: {@code TimelineModelTest}.
  * </ul>

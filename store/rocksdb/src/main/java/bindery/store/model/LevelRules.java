@@ -5,6 +5,9 @@ import java.util.function.Predicate;
 /**
  * Names the rules that depend on the cluster level. An applier reads them once for each log entry.
  *
+ * <p><b>At the newest level, every predicate is true, except {@link #namesFormerBindings}.</b> To
+ * learn what the store does today, read each call as true and skip the other branch.
+ *
  * <p>Replicas of different versions must compute the same rows, so a rule never changes once its
  * level is released. A correction is a new rule of the next level.
  *

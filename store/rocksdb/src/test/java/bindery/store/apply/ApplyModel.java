@@ -30,8 +30,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the lease and binding rules as a simple reference model, with three maps and full
- * scans. Times are seconds since 2000.
+ * Implements the lease and binding rules of levels 1 and 2 as a simple reference model, with three
+ * maps and full scans. Times are seconds since 2000.
+ *
+ * <p>It is no specification of the newest level: it has no history, lines, holds or guests. {@link
+ * ApplyPropertiesTest} checks the later levels.
  */
 final class ApplyModel {
   private static final int NO_LINK = 0;

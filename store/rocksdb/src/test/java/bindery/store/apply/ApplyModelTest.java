@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tests that the store's results and content match a reference model after each of many random log
- * entries.
+ * entries, at levels 1 and 2.
  */
 public class ApplyModelTest {
   private static final List<String> PROBES =
