@@ -41,14 +41,11 @@ public final class LoopbackWarnings {
    * only the configuration check reports them.
    */
   public static List<String> of(NodeConfig config) {
-    long hosts =
+    boolean isSingleHost =
         config.identity().members().stream()
-            .map(member -> HostPort.parse(member.address()))
-            .map(address -> address.isLoopback() ? "localhost" : address.host())
-            .distinct()
-            .count();
+            .allMatch(member -> HostPort.parse(member.address()).isLoopback());
     List<String> warnings = new ArrayList<>();
-    if (hosts <= 1) {
+    if (isSingleHost) {
       return warnings;
     }
     if (isLoopback(config.get(NodeSettings.API_LISTEN))) {

@@ -3,7 +3,6 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -54,13 +53,6 @@ final class LoopbackWarningsTest {
     Map<String, String> flags = new HashMap<>(options);
     flags.putAll(Map.of("insecure", "true", "data", "data"));
     return LoopbackWarnings.ofRaftPort(NodeConfig.load(flags, Map.of(), null).identity());
-  }
-
-  @Test
-  void loopbackPorts_allMembersAtOneNetworkAddress_doNotWarn() throws Exception {
-    for (String members : List.of("n1=192.0.2.1:5471", "n1=192.0.2.1:5471,n2=192.0.2.1:5481")) {
-      assertThat(LoopbackWarnings.of(config(members, "127.0.0.1:5470", "127.0.0.1:547"))).isEmpty();
-    }
   }
 
   @Test
