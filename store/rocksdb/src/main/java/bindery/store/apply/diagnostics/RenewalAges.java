@@ -92,7 +92,7 @@ final class RenewalAges {
     timers.forEach(
         (lifetime, known) -> {
           List<Timer> common = known.stream().filter(timer -> timer.votes >= VOTES_MIN).toList();
-          long slowest = common.stream().mapToLong(timer -> timer.age).max().orElse(-1);
+          long slowest = slowestOf(common, lifetime);
           // Clients that reconnect together twice have a common age too, but only once. So one wave
           // must not lower the default, which is half of the lifetime.
           if (slowest >= lifetime / 2 || common.stream().anyMatch(Timer::outlastsAWave)) {
@@ -100,5 +100,14 @@ final class RenewalAges {
           }
         });
     return ages;
+  }
+
+  // Leases that are due late expire before enough of them are missed. So an age above half of the
+  // lifetime, such as T2 after a failover, counts only if no timer is in the first half.
+  private static long slowestOf(List<Timer> common, long lifetime) {
+    List<Timer> early =
+        common.stream().filter(timer -> timer.age <= lifetime / 2 + timer.tolerance()).toList();
+    return (early.isEmpty() ? common : early)
+        .stream().mapToLong(timer -> timer.age).max().orElse(-1);
   }
 }

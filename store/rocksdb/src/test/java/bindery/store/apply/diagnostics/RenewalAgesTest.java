@@ -56,6 +56,15 @@ final class RenewalAgesTest {
   }
 
   @Test
+  void timerAboveHalfOfTheLifetime_countsOnlyIfItIsAlone() {
+    renew(100, 3_600, 2_880); // every client rebinds once, as after a failover
+    assertThat(ages.learned()).isEqualTo(Map.of(3_600L, 2_880L));
+
+    renew(12, 3_600, 1_000);
+    assertThat(ages.learned()).isEqualTo(Map.of(3_600L, 1_000L));
+  }
+
+  @Test
   void oneWave_mayOnlyRaiseTheDefault() {
     for (int i = 0; i < 100; i++) {
       ages.add(3_600, 500, now);
