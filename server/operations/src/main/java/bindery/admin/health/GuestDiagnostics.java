@@ -78,11 +78,15 @@ final class GuestDiagnostics {
     return waiter.getNeedsReload() ? " is waiting for a reload" : " is waiting";
   }
 
-  // An owner without a grant may itself be the spare.
+  // An owner without a grant may itself be the spare. A client whose grant was refused has no
+  // route,
+  // even if the owner has never seen that client.
   private boolean areIdleSpares(List<FeederConnection> waiting, Feeder owner) {
     return owner.getLastGrant() != 0
         && waiting.stream().allMatch(GuestDiagnostics::reportsAllGrants)
-        && source.getFeedersList().stream().noneMatch(this::mayServeClients);
+        && source.getFeedersList().stream().noneMatch(this::mayServeClients)
+        && view.observation(source).refusedFeeders().stream()
+            .noneMatch(id -> Guests.contains(source, id));
   }
 
   // Otherwise nobody knows whether its server is idle. A feeder that is no guest sends nothing.

@@ -74,14 +74,16 @@ final class GuestDiagnosticsTest {
     void grant(String link, int firstClient, int count, int lifetime) {
       store.at(++now);
       for (int client : IntStream.range(firstClient, firstClient + count).toArray()) {
-        Lease lease = QueryStoreFixture.address("2001:db8:" + link + "::" + client, 0, lifetime);
-        send(
-            Item.newBuilder()
-                .setExchange(
-                    QueryStoreFixture.exchange(client, "")
-                        .setCltt(now)
-                        .addLeases(lease.toBuilder().setGranted(now))));
+        grant(client, "2001:db8:" + link + "::" + client, now, lifetime);
       }
+    }
+
+    void grant(int client, String address, long time, int lifetime) {
+      Lease.Builder lease =
+          QueryStoreFixture.address(address, 0, lifetime).toBuilder().setGranted(time);
+      send(
+          Item.newBuilder()
+              .setExchange(QueryStoreFixture.exchange(client, "").setCltt(time).addLeases(lease)));
     }
 
     FeederConnection.Builder connectFrom(String address) {
@@ -296,6 +298,21 @@ final class GuestDiagnosticsTest {
     assertThat(warnings()).singleElement().matches(SourceWarning::canCostRoutes);
     assertThat(lookupWarnings()).containsOnlyKeys("kea");
     assertThat(historyWarnings()).containsExactly("kea");
+  }
+
+  @Test
+  void guestThatGrantsALeaseInUse_isARisk_untilThatGrantExpires() {
+    first.connectFrom(FIRST_ADDRESS);
+    Session guest = openGuest();
+    reportWaitingFeeder(GUEST);
+    guest.grant(100, "2001:db8:a::1", NOW - 5, LIFETIME); // an old row of a copied lease file
+    assertThat(warnings()).map(SourceWarning::canCostRoutes).containsExactly(false);
+
+    guest.grant(100, "2001:db8:a::1", now, LIFETIME);
+    assertThat(warnings()).map(SourceWarning::canCostRoutes).containsExactly(true);
+
+    store.runUntil(now + LIFETIME).tick();
+    assertThat(warnings()).map(SourceWarning::canCostRoutes).containsExactly(false);
   }
 
   @Test

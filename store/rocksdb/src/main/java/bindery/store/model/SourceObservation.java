@@ -5,6 +5,7 @@ import bindery.model.LeaseKey;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param isUnreported true if its server grants leases without reporting them
  * @param renewalAges the slowest common timer with which its clients renew, by valid lifetime, in
  *     seconds; a lifetime is absent until that is clear
+ * @param refusedFeeders the ids of the feeders whose server has granted a lease that is still
+ *     valid, but which the cluster keeps for another client
  */
 public record SourceObservation(
     long puts,
@@ -40,11 +43,13 @@ public record SourceObservation(
     OptionalLong skewMillis,
     OptionalLong missingSince,
     boolean isUnreported,
-    Map<Long, Long> renewalAges) {
+    Map<Long, Long> renewalAges,
+    Set<Integer> refusedFeeders) {
   public SourceObservation {
     unlinked = List.copyOf(unlinked);
     misplaced = List.copyOf(misplaced);
     renewalAges = Map.copyOf(renewalAges);
+    refusedFeeders = Set.copyOf(refusedFeeders);
   }
 
   /**

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Collectors;
 
 /**
  * Accumulates the diagnostic counters and samples of one source. Times are cluster time in seconds
@@ -36,16 +37,20 @@ final class SourceCounters {
   // A ring buffer of the latest skews.
   private final long[] skewsMillis = new long[SKEW_SAMPLES_MAX];
   private long skewSamples;
-  // By feeder id, least recently seen first.
-  private final Map<Integer, Heartbeat> heartbeats =
-      new LinkedHashMap<>(4, 0.75f, true) {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Integer, Heartbeat> eldest) {
-          return size() > FEEDERS_MAX;
-        }
-      };
+  private final Map<Integer, Heartbeat> heartbeats = newMapByFeeder();
+  private final Map<Integer, Long> refusedUntil = newMapByFeeder();
 
   private record Heartbeat(Alive alive, long time) {}
+
+  /** Returns a map by feeder id, which forgets the least recently seen feeders. */
+  private static <V> Map<Integer, V> newMapByFeeder() {
+    return new LinkedHashMap<>(4, 0.75f, true) {
+      @Override
+      protected boolean removeEldestEntry(Map.Entry<Integer, V> eldest) {
+        return size() > FEEDERS_MAX;
+      }
+    };
+  }
 
   void recordPut(boolean isRelayed, boolean hasRelayId) {
     puts++;
@@ -58,6 +63,10 @@ final class SourceCounters {
 
   void recordRenewal(long lifetime, long age, long now) {
     renewalAges.add(lifetime, age, now);
+  }
+
+  void recordRefusedGrant(int feeder, long validEnd) {
+    refusedUntil.merge(feeder, validEnd, Math::max);
   }
 
   void recordUnlinked(LinkHint linkHint, LeaseKey lease, long now) {
@@ -115,7 +124,11 @@ final class SourceCounters {
         skewMillis(),
         feeders.stream().mapToLong(Alive::getMissingSince).filter(since -> since != 0).min(),
         feeders.stream().anyMatch(Alive::getUnreported),
-        renewalAges.learned());
+        renewalAges.learned(),
+        refusedUntil.entrySet().stream()
+            .filter(entry -> entry.getValue() > now)
+            .map(Map.Entry::getKey)
+            .collect(Collectors.toSet()));
   }
 
   private static Unlinked toUnlinked(RecentLinkHints.Sample sample) {

@@ -2,6 +2,7 @@ package bindery.store.apply.diagnostics;
 
 import bindery.log.v1.Alive;
 import bindery.log.v1.Lease;
+import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.store.apply.lease.LeaseDecision;
 import bindery.store.apply.lease.LinkResolver;
@@ -79,6 +80,11 @@ public final class SourceObserver {
         } else if (subnet.isPresent() && subnet.getAsInt() != decision.link()) {
           stats.recordMisplaced(hint, decision.update().key(), now);
         }
+        if (!decision.applies() && isRefusedGrant(exchange.client(), decision)) {
+          stats.recordRefusedGrant(
+              origin.feeder(),
+              DhcpTime.end(decision.update().granted(), decision.update().valid()));
+        }
         int from =
             decision.applies()
                 ? takenFrom(exchange.client(), decision, origin, overlay, now)
@@ -98,6 +104,16 @@ public final class SourceObserver {
       stats.recordRenewal(
           existing.validEnd() - existing.granted(), granted - existing.granted(), now);
     }
+  }
+
+  // An old row of a journal can also name another client, but is older than the stored lease.
+  private static boolean isRefusedGrant(@Nullable Duid client, LeaseDecision put) {
+    LeaseRecord existing = put.existing();
+    BindingRecord binding = put.binding();
+    return existing != null
+        && binding != null
+        && !binding.client().equals(client)
+        && existing.granted() <= put.update().granted();
   }
 
   /** Returns the other source that held the lease live for a different client before this put. */
