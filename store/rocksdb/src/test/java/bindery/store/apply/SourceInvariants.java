@@ -83,7 +83,8 @@ final class SourceInvariants {
         "epoch and sequence grow",
         after);
     require(after.hasGuest() == before.hasGuest(), "a guest stays a guest", after);
-    require(after.hasCoverage() || !before.hasCoverage(), "a live feeder stays live", after);
+    require(
+        after.hasCoverage() || !before.hasCoverage(), "a following feeder keeps following", after);
   }
 
   private static void require(boolean holds, String invariant, Object row) {
