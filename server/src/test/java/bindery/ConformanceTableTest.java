@@ -74,7 +74,7 @@ final class ConformanceTableTest {
                 ids("D", 1, 16),
                 ids("U", 1, 17),
                 ids("A", 1, 39),
-                ids("P", 1, 29),
+                ids("P", 1, 30),
                 ids("E", 1, 97))
             .flatMap(stream -> stream)
             .toList();
@@ -90,7 +90,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 29).toList());
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 30).toList());
   }
 
   @Test
