@@ -41,7 +41,7 @@ public enum KeaRequirement {
       "Kea's file has no syntax error",
       Impact.DETAILS,
       "Kea cannot start with this file, and the feeder ignores it",
-      "Correct the file, and test it with `kea-dhcp6 -t FILE`"),
+      "Correct the file, and test it as Kea's user, such as with `runuser -u _kea -- kea-dhcp6 -t FILE`"),
   CONFIG_SIZE(
       Feeders.BOTH,
       "The subnets [fit in the feeder's heap](#large-configurations)",
