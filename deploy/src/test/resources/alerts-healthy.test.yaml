@@ -2,6 +2,16 @@
 rule_files: [ ../../../etc/prometheus/alerts.yaml ]
 evaluation_interval: 1m
 tests:
+  - name: a router with a new relay-ID (bindery), and one whose query fails (other)
+    interval: 1m
+    input_series:
+      - { series: 'bindery_problem{job="bindery", instance="a", check="requestors", problem="new-relay-id", can_cost_routes="false"}', values: '1x60' }
+      - { series: 'bindery_problem{job="other", instance="b", check="requestors", problem="query-failed", can_cost_routes="true"}', values: '1x60' }
+    promql_expr_test:
+      - { eval_time: 60m, expr: 'max_over_time(ALERTS{job="bindery"}[1h])' }
+      - eval_time: 60m
+        expr: 'count(ALERTS{job="other", alertstate="firing"})'
+        exp_samples: [ { labels: '{}', value: 1 } ]
   - name: an idle spare (kea1), and a guest that can cost routes (kea2)
     interval: 1m
     input_series:

@@ -8,7 +8,8 @@ import { lookup } from "./lookup.js";
 const INTERVAL_MILLIS = 30000;
 const TIMEOUT_MILLIS = 600000; // the node may have to scan all bindings
 const ROWS_MAX = 20;
-const COMPLETE_OUTCOMES = ["answered", "empty"];
+// An empty answer is complete, but a router that has replaced another gets no routes from it.
+const OUTCOME_TONES = { answered: "good", empty: "neutral" };
 
 const RELAY_COLUMNS = [
   {
@@ -24,7 +25,7 @@ const QUERY_COLUMNS = [
   {
     title: "Outcome",
     cell: (query) => [
-      badge(COMPLETE_OUTCOMES.includes(query.outcome) ? "good" : "bad", query.outcome.replace("_", " ")),
+      badge(OUTCOME_TONES[query.outcome] ?? "bad", query.outcome.replace("_", " ")),
       query.status ? detail(query.status) : "",
       query.refused_links.length > 0 ? detail(`Refused links (NotConfigured): ${query.refused_links.join(", ")}`) : "",
     ],

@@ -2,14 +2,11 @@ package bindery.admin.health;
 
 import bindery.v1.RequestorQuery;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /**
  * Finds the requestors whose last query at this node failed, and that no node has answered instead.
@@ -25,15 +22,13 @@ final class FailedQueryTracker {
   // The operator who mistypes a query on the node's host sees the error.
   private static final Set<String> OWN_HOST = Set.of("127.0.0.1", "::1");
 
-  private final Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> clusterQueries;
-  private final List<CompletableFuture<List<RequestorQuery>>> pending = new ArrayList<>();
+  private final MemberQueryCollector members;
   // Both are by requestor, and hold only those whose last query failed.
   private final Map<String, Long> answeredMillis = new HashMap<>();
   private final Map<String, Long> failingSinceMillis = new HashMap<>();
 
-  FailedQueryTracker(
-      Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> clusterQueries) {
-    this.clusterQueries = clusterQueries;
+  FailedQueryTracker(MemberQueryCollector members) {
+    this.members = members;
   }
 
   /** Takes this node's last queries, and returns those whose requestors have had time to retry. */
@@ -46,13 +41,13 @@ final class FailedQueryTracker {
         recordAnswer(query);
       }
     }
-    readReplies();
+    members.readReplies(this::recordAnswer);
     answeredMillis.keySet().retainAll(failed.keySet());
     failed.values().removeIf(this::isExcused);
     failingSinceMillis.keySet().retainAll(failed.keySet());
     failed.keySet().forEach(requestor -> failingSinceMillis.putIfAbsent(requestor, nowMillis));
-    if (!failed.isEmpty() && pending.isEmpty()) {
-      pending.addAll(clusterQueries.get().values());
+    if (!failed.isEmpty()) {
+      members.request();
     }
     return failed.values().stream()
         .filter(
@@ -60,17 +55,6 @@ final class FailedQueryTracker {
                 nowMillis - failingSinceMillis.getOrDefault(query.getRequestor(), nowMillis)
                     >= RETRY_TIME.toMillis())
         .toList();
-  }
-
-  private void readReplies() {
-    for (var replies = pending.iterator(); replies.hasNext(); ) {
-      CompletableFuture<List<RequestorQuery>> reply = replies.next();
-      if (reply.isDone()) {
-        replies.remove();
-        // An unreachable member shows in the cluster's state.
-        reply.exceptionally(e -> List.of()).join().forEach(this::recordAnswer);
-      }
-    }
   }
 
   private void recordAnswer(RequestorQuery query) {
@@ -93,6 +77,10 @@ final class FailedQueryTracker {
     // This is the right answer for a router that checks a spoofed source address.
     boolean isForeignAddress =
         query.getQuery().startsWith("address ") && query.getStatus().startsWith("NotConfigured");
-    return !isAnswered(query) && !isForeignAddress && !OWN_HOST.contains(query.getRequestor());
+    return !isAnswered(query) && !isForeignAddress && !isFromOwnHost(query);
+  }
+
+  static boolean isFromOwnHost(RequestorQuery query) {
+    return OWN_HOST.contains(query.getRequestor());
   }
 }

@@ -19,7 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the problems of this node's requestors: failing queries, requestors that only other members
- * admit, and refused addresses. Members exchange the results, so every node shows all of them.
+ * admit, refused addresses, and new relay-IDs. Members exchange the results, so every node shows
+ * all of them.
  *
  * <p>One thread calls {@link #poll}. The other methods are thread-safe.
  */
@@ -35,6 +36,7 @@ public final class RequestorDiagnostics {
   private final Supplier<List<RequestorQuery>> lastQueries;
   private final LongFunction<List<String>> unlistedSince;
   private final FailedQueryTracker failedQueries;
+  private final NewRelayIdTracker newRelayIds;
   private volatile RequestorList list;
 
   private final Map<String, Long> lackingSinceMillis = new HashMap<>();
@@ -57,14 +59,18 @@ public final class RequestorDiagnostics {
     this.list = list;
     this.lastQueries = lastQueries;
     this.unlistedSince = unlistedSince;
-    failedQueries = new FailedQueryTracker(clusterQueries);
+    failedQueries = new FailedQueryTracker(new MemberQueryCollector(clusterQueries));
+    newRelayIds = new NewRelayIdTracker(new MemberQueryCollector(clusterQueries));
   }
 
   public void setList(RequestorList reloaded) {
     list = reloaded;
   }
 
-  /** Combines the members' reports. Anyone can cause a refusal, so that alone is no warning. */
+  /**
+   * Combines the members' reports. Anyone can cause a refusal, and a router may have no customers
+   * yet, so these problems alone are no warning.
+   */
   public static HealthCheck check(Collection<NodeReport> reports) {
     List<Problem> problems =
         reports.stream()
@@ -93,18 +99,21 @@ public final class RequestorDiagnostics {
       others.remove(node);
       NodeReport.Builder report =
           NodeReport.newBuilder().setRequestorList(list.report(List.copyOf(others.values())));
-      checkQueries(report, nowMillis);
+      List<RequestorQuery> queries = lastQueries.get();
+      checkQueries(report, queries, nowMillis);
       checkLists(report, others, nowMillis);
       checkUnlisted(report, nowMillis);
+      checkRelayIds(report, queries, nowMillis);
       latest = report.build();
     }
     return latest;
   }
 
-  private void checkQueries(NodeReport.Builder report, long nowMillis) {
+  private void checkQueries(
+      NodeReport.Builder report, List<RequestorQuery> queries, long nowMillis) {
     String failed =
         examples(
-            failedQueries.update(lastQueries.get(), nowMillis).stream()
+            failedQueries.update(queries, nowMillis).stream()
                 .filter(query -> list.admits(query.getRequestor()))
                 .map(RequestorDiagnostics::describe));
     if (!failed.isEmpty()) {
@@ -171,6 +180,23 @@ public final class RequestorDiagnostics {
           .setCause(
               "node " + node + " has recently refused addresses that it does not list: " + refused)
           .setRemedy("If one is your router, add it to leasequery.requestors on all nodes");
+    }
+  }
+
+  private void checkRelayIds(
+      NodeReport.Builder report, List<RequestorQuery> queries, long nowMillis) {
+    String empty =
+        examples(
+            newRelayIds.update(queries, nowMillis).stream()
+                .filter(query -> list.admits(query.getRequestor()))
+                .map(query -> query.getRequestor() + " (" + query.getQuery() + ")"));
+    if (!empty.isEmpty()) {
+      report
+          .addRequestorProblemsBuilder()
+          .setName("new-relay-id")
+          .setCause("queries by relay-ID found no leases at node " + node + ": " + empty)
+          .setRemedy(
+              "If the router replaces another, make it query by link or by the old relay-ID, which bindery relay list shows. A router without customers needs no action. See docs/relays.md#replace-a-router");
     }
   }
 

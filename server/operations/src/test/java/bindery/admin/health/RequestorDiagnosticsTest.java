@@ -25,23 +25,17 @@ import org.junit.jupiter.api.Test;
  */
 final class RequestorDiagnosticsTest {
   private static final String ROUTER = "2001:db8:fe::8";
+  private static final String BY_OLD_ID = "relay 0003000102005e1000aa";
+  private static final String BY_NEW_ID = "relay 0003000102005e1000bb";
 
   private final Map<String, NodeReport> reports = new TreeMap<>();
   private final List<RequestorQuery> queriesAtFirst = new ArrayList<>();
   private final List<RequestorQuery> queriesAtSecond = new ArrayList<>();
   private final List<String> refused = new ArrayList<>();
+  private int clusterRequests;
   private final RequestorDiagnostics first =
       new RequestorDiagnostics(
-          "n1",
-          list(ROUTER, "::1"),
-          () -> queriesAtFirst,
-          since -> refused,
-          () ->
-              Map.of(
-                  "n2",
-                  CompletableFuture.completedFuture(List.copyOf(queriesAtSecond)),
-                  "n3",
-                  CompletableFuture.failedFuture(new IOException("unreachable"))));
+          "n1", list(ROUTER, "::1"), () -> queriesAtFirst, since -> refused, this::collectQueries);
   private final RequestorDiagnostics second =
       new RequestorDiagnostics("n2", list(ROUTER), List::of, since -> List.of(), Map::of);
   private long nowMillis = QueryStoreFixture.NOW * 1_000;
@@ -50,6 +44,17 @@ final class RequestorDiagnosticsTest {
     return new RequestorList(
         List.of(prefixes),
         new AccessList(Stream.of(prefixes).map(RequestorRule::of).toList())::admits);
+  }
+
+  private Map<String, CompletableFuture<List<RequestorQuery>>> collectQueries() {
+    clusterRequests++;
+    return Map.of(
+        "n1",
+        CompletableFuture.completedFuture(List.copyOf(queriesAtFirst)),
+        "n2",
+        CompletableFuture.completedFuture(List.copyOf(queriesAtSecond)),
+        "n3",
+        CompletableFuture.failedFuture(new IOException("unreachable")));
   }
 
   private HealthCheck after(int seconds) {
@@ -68,6 +73,80 @@ final class RequestorDiagnosticsTest {
         .setQuery("link 2001:db8:a::1")
         .setOutcome("refused")
         .setStatus("NotConfigured(9)");
+  }
+
+  private RequestorQuery.Builder answer(String query, int bindings) {
+    return RequestorQuery.newBuilder()
+        .setRequestor(ROUTER)
+        .setEndMillis(nowMillis)
+        .setAnsweredMillis(nowMillis)
+        .setQuery(query)
+        .setBindings(bindings)
+        .setOutcome(bindings == 0 ? "empty" : "answered");
+  }
+
+  /** Replaces the first node's last query, and returns the names of the problems soon after. */
+  private List<String> problemsAfter(RequestorQuery.Builder query) {
+    queriesAtFirst.clear();
+    queriesAtFirst.add(query.build());
+    return after(10).problems().stream().map(Problem::getName).toList();
+  }
+
+  @Test
+  void newRelayId_isANoteForADay() {
+    queriesAtSecond.add(answer(BY_OLD_ID, 200).build());
+    assertThat(problemsAfter(answer(BY_OLD_ID, 200))).isEmpty();
+    assertThat(clusterRequests).isZero();
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0))).containsExactly("new-relay-id");
+
+    HealthCheck check = after(86_380);
+    assertThat(check.isOk()).isTrue();
+    assertThat(check.problems().get(0).getCanCostRoutes()).isFalse();
+    assertThat(check.problems().get(0).getCause()).contains(ROUTER + " (" + BY_NEW_ID + ")");
+    assertThat(clusterRequests).isLessThan(3_000);
+    assertThat(after(20).problems()).isEmpty();
+  }
+
+  @Test
+  void newRelayId_endsWithLeasesOrAQueryByLink_butNotWithOtherQueries() {
+    for (Supplier<RequestorQuery.Builder> remedy :
+        List.<Supplier<RequestorQuery.Builder>>of(
+            () -> answer(BY_OLD_ID, 200),
+            () -> answer("link 2001:db8:a::1", 0),
+            () -> answer(BY_NEW_ID, 1))) {
+      assertThat(problemsAfter(answer(BY_NEW_ID, 0))).containsExactly("new-relay-id");
+      assertThat(problemsAfter(answer("address 3fff::1", 0))).containsExactly("new-relay-id");
+      assertThat(problemsAfter(failedQuery())).containsExactly("new-relay-id");
+      assertThat(problemsAfter(remedy.get())).isEmpty();
+    }
+  }
+
+  @Test
+  void newRelayId_endsWithLeasesFromAnotherNode() {
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0))).containsExactly("new-relay-id");
+    queriesAtSecond.add(answer("link 2001:db8:a::1", 200).build());
+    assertThat(after(45).problems()).isEmpty();
+    queriesAtSecond.clear(); // as after a restart
+    assertThat(after(120).problems()).isEmpty();
+  }
+
+  @Test
+  void newRelayId_atTwoNodes_isLeftToTheLaterOne() {
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0))).containsExactly("new-relay-id");
+    queriesAtSecond.add(answer(BY_NEW_ID, 0).build());
+    assertThat(after(45).problems()).isEmpty();
+  }
+
+  @Test
+  void ordinaryEmptyAnswers_areNoNote() {
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0).setRequestor("::1"))).isEmpty();
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0).setRequestor("2001:db8:dead::1"))).isEmpty();
+    assertThat(problemsAfter(answer("remote 32473:01", 0))).isEmpty();
+    // A node withholds the answer if no source supplies relay-IDs.
+    assertThat(problemsAfter(answer(BY_NEW_ID, 0).setOutcome("terminated"))).isEmpty();
+
+    assertThat(problemsAfter(answer(BY_OLD_ID, 25_000))).isEmpty();
+    assertThat(problemsAfter(answer(BY_OLD_ID, 0))).as("a poll for recent changes").isEmpty();
   }
 
   @Test
