@@ -83,6 +83,14 @@ final class ConformanceTableTest {
   }
 
   @Test
+  void everyRequirementOfAnRfc_namesItsSection() throws IOException {
+    assertThat(Files.readAllLines(Checkout.file("docs", "internals", "conformance.md")))
+        .filteredOn(line -> line.matches("\\| [SVRDUA]-.*"))
+        .isNotEmpty()
+        .allMatch(line -> line.matches("\\|[^|]+\\| (\\d{4}:[\\d.]+|-) \\|.*"));
+  }
+
+  @Test
   void everyGuarantee_isListedOnceOnItsPage() throws IOException {
     List<String> listed =
         Files.readAllLines(Checkout.file("docs", "reference", "guarantees.md")).stream()
