@@ -23,9 +23,12 @@ final class DocumentationLinksTest {
   private static final Path ROOT = Checkout.file();
   private static final Path DOCS = ROOT.resolve("docs");
 
-  // In both patterns, group 1 is the file and group 2 is the anchor.
+  // In these patterns, group 1 is the file and group 2 is the anchor.
   private static final Pattern MARKDOWN_LINK = Pattern.compile("]\\(([^)#:]*)(?:#([^)]+))?\\)");
   private static final Pattern PAGE_NAME = Pattern.compile("(docs/[\\w/-]+\\.md)(?:#([\\w-]+))?");
+  // The package bindery-routes has its pages in one directory, so its messages omit "docs/".
+  private static final Pattern SHORT_PAGE_NAME =
+      Pattern.compile("(?<=[ \"])([a-z-]+\\.md)(?:#([\\w-]+))?");
 
   private static final Pattern CODE_BLOCK = Pattern.compile("(?ms)^ *```.*?^ *```");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)");
@@ -40,7 +43,7 @@ final class DocumentationLinksTest {
       // A recording of a release names the pages of that release.
       if (isPage(file) || !file.toString().contains("/resources/released/")) {
         String text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-        if (isPage(file) || text.contains("docs/")) {
+        if (isPage(file) || text.contains(".md")) {
           TEXTS.put(file, text);
         }
       }
@@ -77,12 +80,45 @@ final class DocumentationLinksTest {
   }
 
   @Test
+  void pagesNamedInMessagesOfRoutes_resolve() {
+    Path sources = Checkout.file("server", "routes", "src", "main");
+    List<MatchResult> links =
+        TEXTS.keySet().stream()
+            .filter(file -> file.startsWith(sources))
+            .flatMap(file -> find(SHORT_PAGE_NAME, file).stream())
+            .toList();
+
+    assertThat(links).isNotEmpty();
+    assertThat(brokenLinks(DOCS, links)).isEmpty();
+  }
+
+  // Operators keep copies of the alert rules, and run older feeders and relays during an upgrade.
+  @Test
+  void linksInReleasedMessagesAndAlerts_stillResolve() throws IOException {
+    String released = Files.readString(Path.of("src/test/resources/released/manual-links"));
+    List<MatchResult> links = PAGE_NAME.matcher(released).results().toList();
+
+    assertThat(links)
+        .isNotEmpty()
+        .map(MatchResult::group)
+        .containsExactlyElementsOf(released.lines().toList());
+    assertThat(brokenLinks(ROOT, links)).isEmpty();
+  }
+
+  @Test
   void index_listsEveryPage() {
     Path index = DOCS.resolve("README.md");
 
     assertThat(find(MARKDOWN_LINK, index).stream().map(link -> DOCS.resolve(link.group(1))))
         .containsAll(
             pages().stream().filter(page -> page.startsWith(DOCS) && !page.equals(index)).toList());
+  }
+
+  private static List<String> brokenLinks(Path directory, List<MatchResult> links) {
+    return links.stream()
+        .filter(link -> !exists(directory.resolve(link.group(1)), link))
+        .map(MatchResult::group)
+        .toList();
   }
 
   private static boolean isPage(Path file) {
