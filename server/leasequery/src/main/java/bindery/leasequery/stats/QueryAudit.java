@@ -46,6 +46,9 @@ public final class QueryAudit {
   private Set<Integer> options = Set.of();
   private Ipv6Address link = Ipv6Address.UNSPECIFIED;
 
+  // Whether this is an active query that has sent a message.
+  private volatile boolean isServed;
+
   private QueryAudit(
       Transport transport,
       InetSocketAddress from,
@@ -180,6 +183,7 @@ public final class QueryAudit {
 
   /** Records that a running active query has sent a message, so its requestor is being served. */
   public void recordProgress(LastQueries lastQueries) {
+    isServed = true;
     long now = System.currentTimeMillis();
     InetAddress address = from.getAddress();
     lastQueries.recordProgress(
@@ -195,6 +199,10 @@ public final class QueryAudit {
 
   /**
    * Logs a query that has ended, and records it as its requestor's last one.
+   *
+   * <p>A closed connection is the normal end of an active query that was served, and is only
+   * logged. After a power cut, the node notices it later than the requestor's next queries, whose
+   * results it must not hide.
    *
    * @param revision of the answer's snapshot; -1 if there was none
    * @param status omitted from the line if it is Success
@@ -214,7 +222,7 @@ public final class QueryAudit {
         new EndedQuery(address, now, transport, summary, bindings, millis, outcome, status);
     if (status.code().equals(StatusCode.NOT_CONFIGURED)) {
       lastQueries.recordNotConfigured(address, ended, link);
-    } else {
+    } else if (outcome != QueryOutcome.CUT_OFF || !isServed) {
       boolean isAnswered = outcome == QueryOutcome.ANSWERED || outcome == QueryOutcome.EMPTY;
       lastQueries.record(address, ended, isAnswered ? now : 0);
     }

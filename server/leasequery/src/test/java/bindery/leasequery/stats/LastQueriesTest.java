@@ -7,6 +7,7 @@ import bindery.model.Ipv6Address;
 import bindery.query.LastQueryRule;
 import bindery.query.QueryStoreFixture;
 import bindery.v1.RequestorQuery;
+import bindery.wire.ActiveQuery;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.Status;
@@ -112,6 +113,34 @@ final class LastQueriesTest {
     byLink("2001:db8:a::1").recordProgress(table);
     refuse("2001:db8:ff::7", StatusCode.NOT_CONFIGURED);
     assertRow("answered", "link 2001:db8:a::1", "2001:db8:ff::7");
+  }
+
+  private static QueryAudit subscription() {
+    return QueryAudit.of(
+        Transport.TCP,
+        new InetSocketAddress(InetAddress.getLoopbackAddress(), 4_001),
+        new Incoming.Active(ActiveQuery.ofAll(1, QueryStoreFixture.client(1))));
+  }
+
+  @Test
+  void subscription_whoseConnectionIsFoundClosedAfterAReboot_doesNotHideTheNewAnswer() {
+    QueryAudit old = subscription();
+    old.recordProgress(table);
+    byLink("2001:db8:a::1").log(table, 1, 5, 0, 0, QueryOutcome.ANSWERED, Status.SUCCESS);
+    old.log(table, 1, 0, 0, 0, QueryOutcome.CUT_OFF, Status.SUCCESS);
+
+    assertRow("answered", "link 2001:db8:a::1");
+  }
+
+  @Test
+  void subscription_thatIsNeverServedOrIsTerminated_isShown() {
+    subscription().logUnanswered(table, QueryOutcome.CUT_OFF);
+    assertRow("cut_off", "active all");
+
+    QueryAudit served = subscription();
+    served.recordProgress(table);
+    served.log(table, 1, 0, 0, 0, QueryOutcome.TERMINATED, Status.SUCCESS);
+    assertRow("terminated", "active all");
   }
 
   @Test
