@@ -53,9 +53,6 @@ final class DelegationTable {
 
   static final int CHANGES_MAX = 50_000;
 
-  // Servers report an exchange's age in whole seconds, from the time of the answer.
-  private static final int AGE_SLACK_SECONDS = 3;
-
   private final RoutePlan plan;
   private final RouteCalculator calculator;
   private final List<Duid> relayIds;
@@ -79,7 +76,7 @@ final class DelegationTable {
   // The last holders of the prefixes whose routes the remove limit may hold.
   private final Map<Ipv6Prefix, Long> formerHolders = new HashMap<>();
 
-  private final Map<Ipv6Prefix, Ambiguity> ambiguities = new HashMap<>();
+  private final AmbiguousPorts ambiguities = new AmbiguousPorts();
 
   private Map<Target, Change> changes = new HashMap<>();
   private boolean isInRound;
@@ -119,14 +116,16 @@ final class DelegationTable {
           other);
     }
 
-    // A device that gets a new DUID leaves a lease with the same relay data behind.
     boolean isOtherDevice(Claim other) {
-      return holder != other.holder && !location.hasSamePath(other.location);
+      return isOtherDevice(other.holder, other.location);
+    }
+
+    // A device that gets a new DUID keeps its relay data. Without relay data, only the DUID counts.
+    boolean isOtherDevice(long otherHolder, ClientLocation otherLocation) {
+      return holder != otherHolder
+          && (location.hops().isEmpty() || !location.hasSamePath(otherLocation));
     }
   }
-
-  /** Notes that several ports could have had a client at the time of this exchange. */
-  private record Ambiguity(long exchangeTime, RouteCalculator.Skipped result) {}
 
   private record NextHop(Ipv6Address address, String device) {}
 
@@ -278,7 +277,7 @@ final class DelegationTable {
     return claim.round() != round;
   }
 
-  /** Withdraws an omitted prefix if another client has got it since, or if its client has moved. */
+  /** Withdraws an omitted prefix if another device has got it since, or if its client has moved. */
   void onHolder(Ipv6Prefix prefix, ClientData data) {
     Claim claim = claims.get(prefix);
     boolean isHeld =
@@ -297,7 +296,7 @@ final class DelegationTable {
             && !location.hasSamePath(claim.location());
     // A spare or a former host can still have the prefix's previous holder.
     boolean isReassigned =
-        claim.holder() != holder(data)
+        claim.isOtherDevice(holder(data), location)
             && (claim.isFromFallback() || exchangeTime(data) >= claim.exchangeTime());
     if (hasMoved || isReassigned) {
       withdraw(prefix);
@@ -544,20 +543,14 @@ final class DelegationTable {
     return unlessAmbiguous(prefix, claim, result);
   }
 
-  // When the client's own port goes down, another one looks like the only choice. Only a later
-  // exchange shows that the client is on that one.
   private RouteCalculator.Result unlessAmbiguous(
       Ipv6Prefix prefix, Claim claim, RouteCalculator.Result result) {
-    if (result instanceof RouteCalculator.Skipped none && none.cause() == SkipCause.SEVERAL_PORTS) {
-      ambiguities.put(prefix, new Ambiguity(claim.exchangeTime(), none));
-      return result;
-    }
-    Ambiguity earlier = ambiguities.get(prefix);
-    if (earlier != null
-        && claim.location().lacksLinkAddress()
-        && claim.location().addresses().isEmpty()
-        && claim.exchangeTime() <= earlier.exchangeTime() + AGE_SLACK_SECONDS) {
-      return earlier.result();
+    boolean hasSeveralPorts =
+        result instanceof RouteCalculator.Skipped none && none.cause() == SkipCause.SEVERAL_PORTS;
+    if (hasSeveralPorts
+        || (claim.location().lacksLinkAddress() && claim.location().addresses().isEmpty())) {
+      return ambiguities.filter(
+          prefix, claim.exchangeTime(), linksOf(claim), calculator.host(), result);
     }
     ambiguities.remove(prefix);
     return result;
@@ -654,7 +647,7 @@ final class DelegationTable {
     RouteCalculator.Result result = compute(prefix, claim, seconds.getAsInt());
     if (result instanceof RouteCalculator.Undecided undecided) {
       InterfaceChooser.Unverified evidence = undecided.evidence();
-      HostInterface port = Objects.requireNonNullElse(evidence.linkPort(), evidence.numbered());
+      HostInterface port = Objects.requireNonNullElse(evidence.linkPort(), evidence.identified());
       return Optional.of(new NextHop(evidence.nextHop(), port.name()));
     }
     return result instanceof RouteCalculator.Routed routed

@@ -240,7 +240,7 @@ final class DelegationTracker implements DelegationReceiver {
       reportedNanos = nanos.getAsLong();
       LOG.warn(
           "event=port_uncertain routing these prefixes by their Interface-ID, which is right if the"
-              + " relay program sends real interface indexes: {}",
+              + " relay program sends real interface indexes or current port names: {}",
           String.join("; ", uncertainPorts));
     }
   }

@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * does not: it can change at a reboot, and dhcrelay sends its own counter in the same format. It is
  * wrong if its interface has other addresses, since the relay would have sent one of those. In row
  * 10, and in row 7 if the link-address does not single out the same port, the result is {@link
- * Unverified}.
+ * Unverified}. So it is in row 8 if the named port is on another network: the ports may have been
+ * renamed since the exchange. That port keeps the route, and the probes can only cause a warning.
  *
  * <p>In row 3, a layer 2 access node (RFC 6221) may send no link-address. "On link" are then the
  * ports on the network of a leased address, or of the links whose answers contain the client.
@@ -63,17 +64,25 @@ final class InterfaceChooser {
   record None(SkipCause cause, String reason) implements Choice {}
 
   /**
-   * A number that may not be an interface index. {@link PortCheck} decides by neighbor discovery.
+   * An Interface-ID that may identify the wrong port. {@link PortCheck} decides by neighbor
+   * discovery.
    *
-   * @param numbered the interface whose index is the number
+   * @param identified the interface that the Interface-ID identifies
    * @param linkPort the other port that the link-address identifies; null if it identifies none
+   * @param isName whether the Interface-ID is a name, and not an index
    */
   record Unverified(
       Ipv6Address link,
       Ipv6Address nextHop,
-      HostInterface numbered,
-      @Nullable HostInterface linkPort)
-      implements Choice {}
+      HostInterface identified,
+      @Nullable HostInterface linkPort,
+      boolean isName)
+      implements Choice {
+    /** Returns whether the identified port gets the route without waiting for a probe. */
+    boolean isRoutedAtOnce() {
+      return linkPort == null || isName;
+    }
+  }
 
   /**
    * Creates the chooser for one client.
@@ -187,7 +196,9 @@ final class InterfaceChooser {
     // Checks the interface's own addresses: those on the link may be thousands.
     boolean agrees = onLink.isEmpty() || found.isOnLink(hop.link()) || found.isOnLink(hop.peer());
     if (named.isPresent() && (agrees || onLink.size() == 1 || found.addresses().isEmpty())) {
-      return unlessEarlierSession(found, lastExchange);
+      return !agrees && mayBeRenamed(found, onLink.get(0))
+          ? new Unverified(hop.link(), hop.peer(), found, onLink.get(0), /* isName= */ true)
+          : unlessEarlierSession(found, lastExchange);
     }
     if (agrees) {
       return byNumber(found, onLink);
@@ -198,7 +209,7 @@ final class InterfaceChooser {
         return new Chosen(linkPort.name());
       }
       return isCertain(onLink) && canProbe(linkPort) && !found.peer().equals(hop.peer())
-          ? new Unverified(hop.link(), hop.peer(), found, linkPort)
+          ? new Unverified(hop.link(), hop.peer(), found, linkPort, /* isName= */ false)
           : new None(
               SkipCause.DOUBTFUL_INDEX,
               conflict(hop.link(), linkPort, found) + "; " + INDEX_REMEDY);
@@ -206,21 +217,34 @@ final class InterfaceChooser {
     return isCertain(onLink) ? new Chosen(onLink.get(0).name()) : noMatch(onLink, id);
   }
 
-  private Choice byNumber(HostInterface numbered, List<HostInterface> onLink) {
+  // A port without addresses must borrow its link-address, so that is no contradiction.
+  private boolean mayBeRenamed(HostInterface named, HostInterface linkPort) {
+    return !named.addresses().isEmpty()
+        && canProbe(named)
+        && canProbe(linkPort)
+        && !host.portOf(named).equals(host.portOf(linkPort));
+  }
+
+  private Choice byNumber(HostInterface identified, List<HostInterface> onLink) {
     HostInterface linkPort = onLink.size() == 1 ? onLink.get(0) : null;
-    boolean isSamePort = linkPort != null && host.portOf(linkPort).equals(host.portOf(numbered));
-    return isSamePort || !canProbe(numbered)
-        ? unlessOtherPeer(numbered)
-        : new Unverified(hop.link(), hop.peer(), numbered, isCertain(onLink) ? linkPort : null);
+    boolean isSamePort = linkPort != null && host.portOf(linkPort).equals(host.portOf(identified));
+    return isSamePort || !canProbe(identified)
+        ? unlessOtherPeer(identified)
+        : new Unverified(
+            hop.link(),
+            hop.peer(),
+            identified,
+            isCertain(onLink) ? linkPort : null,
+            /* isName= */ false);
   }
 
   private boolean canProbe(HostInterface port) {
     return port.kind() == HostInterface.Kind.PORT && hop.peer().isLinkLocal();
   }
 
-  static String conflict(Ipv6Address link, HostInterface linkPort, HostInterface numbered) {
+  static String conflict(Ipv6Address link, HostInterface linkPort, HostInterface identified) {
     return "link-address %s is on %s, but the Interface-ID is the index of %s"
-        .formatted(link, linkPort.name(), numbered.name());
+        .formatted(link, linkPort.name(), identified.name());
   }
 
   private List<HostInterface> interfacesOnLink() {

@@ -209,6 +209,7 @@ final class KernelRouteSync {
       refused.forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
       scheduleRetry(refused);
     } while (plan.changeCount() != submitted);
+    plan.endChanges();
     return found;
   }
 

@@ -13,18 +13,21 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides the port of one prefix with a doubtful numeric Interface-ID, from the ports on which its
- * next hop answers neighbor discovery. Not thread-safe.
+ * Decides the port of one prefix with a doubtful Interface-ID, from the ports on which its next hop
+ * answers neighbor discovery. Not thread-safe.
  *
  * <p>A client chooses its own link-local address, and can copy another's. So an answer can only
  * select the port of the link-address or of the number. An answer on another port of the link
- * withholds the route. If the answers prove nothing, the numbered port keeps the route, unless the
- * link-address contradicts it.
+ * withholds the route. If the answers prove nothing, the identified port keeps the route, unless
+ * the link-address contradicts it.
  *
  * <p>If one port is on the link-address, it gets the route if the next hop answers only there.
- * Otherwise the numbered port gets it, but only if it is on the same network. If several ports or
- * none are on the link-address, the numbered port gets the route at once. It loses the route while
- * the next hop answers only on another port that is on the link-address.
+ * Otherwise the identified port gets it, but only if it is on the same network. If several ports or
+ * none are on the link-address, the identified port gets the route at once. It loses the route
+ * while the next hop answers only on another port that is on the link-address.
+ *
+ * <p>A port that the Interface-ID names always keeps the route, because a relay may borrow its
+ * link-address. An answer on the port of the link-address then only raises a {@link #doubt}.
  */
 final class PortCheck {
   /** The choice for a prefix that waits for its first probe, which is no reason for a warning. */
@@ -32,7 +35,7 @@ final class PortCheck {
 
   private final Unverified evidence;
   private boolean isProbed;
-  private boolean answersOnNumbered;
+  private boolean answersOnIdentified;
   private @Nullable HostInterface answersOnOther;
 
   // How many of the other ports the current search has probed; -1 if no search is running.
@@ -46,7 +49,7 @@ final class PortCheck {
    */
   PortCheck(Unverified evidence, boolean isRoutedToLinkPort) {
     this.evidence = evidence;
-    answersOnOther = isRoutedToLinkPort ? evidence.linkPort() : null;
+    answersOnOther = isRoutedToLinkPort && !evidence.isName() ? evidence.linkPort() : null;
   }
 
   Unverified evidence() {
@@ -55,20 +58,23 @@ final class PortCheck {
 
   /** Returns the current result, which is never {@link Unverified}. */
   Choice choice() {
-    HostInterface numbered = evidence.numbered();
+    HostInterface identified = evidence.identified();
     HostInterface linkPort = evidence.linkPort();
+    if (evidence.isName()) {
+      return new Chosen(identified.name());
+    }
     if (linkPort == null) {
       // A port that is not on the link may have no clients at all, as an uplink whose gateway uses
       // the same link-local address.
-      return answersOnNumbered || answersOnOther == null || !isNumberedOnLink()
-          ? new Chosen(numbered.name())
+      return answersOnIdentified || answersOnOther == null || !isIdentifiedOnLink()
+          ? new Chosen(identified.name())
           : new None(SkipCause.DOUBTFUL_INDEX, describeAnswer(answersOnOther));
     }
-    if (answersOnOther != null && !answersOnNumbered) {
+    if (answersOnOther != null && !answersOnIdentified) {
       return new Chosen(linkPort.name());
     }
-    if (isNumberedOnLink()) {
-      return new Chosen(numbered.name());
+    if (isIdentifiedOnLink()) {
+      return new Chosen(identified.name());
     }
     return !isProbed
         ? PENDING
@@ -76,7 +82,7 @@ final class PortCheck {
             SkipCause.DOUBTFUL_INDEX,
             "%s, and next hop %s %s; %s"
                 .formatted(
-                    InterfaceChooser.conflict(evidence.link(), linkPort, numbered),
+                    InterfaceChooser.conflict(evidence.link(), linkPort, identified),
                     evidence.nextHop(),
                     answersOnOther == null
                         ? "does not answer on " + linkPort.name()
@@ -84,53 +90,59 @@ final class PortCheck {
                     InterfaceChooser.INDEX_REMEDY));
   }
 
-  private boolean isNumberedOnLink() {
-    return evidence.numbered().isOnLink(evidence.link());
+  private boolean isIdentifiedOnLink() {
+    return evidence.identified().isOnLink(evidence.link());
   }
 
   private String describeAnswer(HostInterface other) {
+    if (evidence.isName()) {
+      return ("the Interface-ID is the name of %s, but link-address %s is on %s, where next hop %s"
+              + " answers; if the ports were renamed, restore their names or make the client renew")
+          .formatted(
+              evidence.identified().name(), evidence.link(), other.name(), evidence.nextHop());
+    }
     return "the Interface-ID is the index of %s, but next hop %s answers %s on %s; %s"
         .formatted(
-            evidence.numbered().name(),
+            evidence.identified().name(),
             evidence.nextHop(),
-            answersOnNumbered ? "also" : "only",
+            answersOnIdentified ? "also" : "only",
             other.name(),
             InterfaceChooser.INDEX_REMEDY);
   }
 
-  private boolean choosesNumbered() {
-    return choice().equals(new Chosen(evidence.numbered().name()));
+  private boolean choosesIdentified() {
+    return choice().equals(new Chosen(evidence.identified().name()));
   }
 
-  /** Returns why the numbered port may be wrong although it has the route; usually empty. */
+  /** Returns why the identified port may be wrong although it has the route; usually empty. */
   Optional<String> doubt() {
-    return answersOnOther != null && choosesNumbered()
+    return answersOnOther != null && choosesIdentified()
         ? Optional.of(describeAnswer(answersOnOther))
         : Optional.empty();
   }
 
   /** Returns whether the next hop has answered on the chosen port, which ends the check. */
   boolean isConfirmed() {
-    return choosesNumbered() ? answersOnNumbered : choice() instanceof Chosen;
+    return choosesIdentified() ? answersOnIdentified : choice() instanceof Chosen;
   }
 
-  /** Returns whether an answer has moved the route away from a numbered port on the link. */
-  boolean overrulesNumber() {
-    return isNumberedOnLink() && !choosesNumbered() && isConfirmed();
+  /** Returns whether an answer has moved the route away from a identified port on the link. */
+  boolean overrulesInterfaceId() {
+    return isIdentifiedOnLink() && !choosesIdentified() && isConfirmed();
   }
 
   /** Returns whether a probe can give the client a working route, and not only a warning. */
   boolean isUrgent() {
-    return evidence.linkPort() != null || !choosesNumbered();
+    return !evidence.isRoutedAtOnce() || !choosesIdentified();
   }
 
   boolean isSearching() {
     return searched >= 0;
   }
 
-  /** Returns the next probes: the numbered port, and at most {@code othersMax} other ports. */
+  /** Returns the next probes: the identified port, and at most {@code othersMax} other ports. */
   List<Neighbor> nextProbes(InterfaceSnapshot host, int othersMax) {
-    List<HostInterface> ports = new ArrayList<>(List.of(evidence.numbered()));
+    List<HostInterface> ports = new ArrayList<>(List.of(evidence.identified()));
     HostInterface other = evidence.linkPort() != null ? evidence.linkPort() : answersOnOther;
     if (other != null) {
       ports.add(other);
@@ -150,24 +162,25 @@ final class PortCheck {
         .toList();
   }
 
-  // If the link-address is on no port, the clients' ports are those that resemble the numbered one.
+  // If the link-address is on no port, the clients' ports are those that resemble the identified
+  // one.
   private boolean mayHaveClient(HostInterface port, InterfaceSnapshot host) {
-    HostInterface numbered = evidence.numbered();
+    HostInterface identified = evidence.identified();
     return port.canRoute()
         && port.kind() == HostInterface.Kind.PORT
-        && host.portOf(port).index() != host.portOf(numbered).index()
-        && (isNumberedOnLink()
+        && host.portOf(port).index() != host.portOf(identified).index()
+        && (isIdentifiedOnLink()
             ? port.isOnLink(evidence.link())
-            : port.addresses().isEmpty() || !numbered.addresses().isEmpty());
+            : port.addresses().isEmpty() || !identified.addresses().isEmpty());
   }
 
   /** Records the ports that answered the last probes. */
   void record(List<HostInterface> answering) {
     isProbed = true;
-    answersOnNumbered = answering.contains(evidence.numbered());
+    answersOnIdentified = answering.contains(evidence.identified());
     answersOnOther =
         answering.stream()
-            .filter(port -> !port.equals(evidence.numbered()))
+            .filter(port -> !port.equals(evidence.identified()))
             .findFirst()
             .orElse(null);
     if (!answering.isEmpty()) {

@@ -76,9 +76,9 @@ final class PortChecks {
 
   /** Returns the current choice for a prefix, and starts a check if the evidence is new. */
   Choice choose(Ipv6Prefix prefix, Unverified evidence, long lastExchange) {
-    if (!isStarted && evidence.linkPort() == null) {
+    if (!isStarted && evidence.isRoutedAtOnce()) {
       hasDeferred = true;
-      return new InterfaceChooser.Chosen(evidence.numbered().name());
+      return new InterfaceChooser.Chosen(evidence.identified().name());
     }
     Entry entry = entries.get(prefix);
     if (entry == null || !entry.check.evidence().equals(evidence)) {
@@ -91,7 +91,7 @@ final class PortChecks {
       schedule(entry, 0);
     } else if (lastExchange > entry.lastExchange + SAME_EXCHANGE_SECONDS
         && (queueOf(entry).remove(entry)
-            || (entry.check.overrulesNumber() && !inFlight.containsKey(entry)))) {
+            || (entry.check.overrulesInterfaceId() && !inFlight.containsKey(entry)))) {
       // The client is online again. While it was not, another device may have answered for it.
       entry.lastExchange = lastExchange;
       entry.backoff = 0;
@@ -186,10 +186,10 @@ final class PortChecks {
     return changed;
   }
 
-  // An answer on the numbered port is beyond doubt only if the link-address names no other port.
+  // An answer on the identified port is beyond doubt only if the link-address names no other port.
   private static boolean isAmbiguous(Entry entry, Neighbor probe) {
     Unverified evidence = entry.check.evidence();
-    return evidence.linkPort() != null || !probe.port().equals(evidence.numbered());
+    return evidence.linkPort() != null || !probe.port().equals(evidence.identified());
   }
 
   /** Returns the answers to the last probes that another client's lease could explain. */

@@ -167,6 +167,11 @@ public final class RouteCalculator {
     return location.hops().isEmpty() ? attempt.byAddress(now) : attempt.byRelay(links, now);
   }
 
+  /** Returns the current snapshot of this host's interfaces. */
+  InterfaceSnapshot host() {
+    return interfaces.get();
+  }
+
   /** Turns the choice of an interface into a route, or into the reason why there is none. */
   Result decide(
       Ipv6Prefix prefix, long expiry, Ipv6Address nextHop, InterfaceChooser.Choice choice) {
@@ -196,8 +201,10 @@ public final class RouteCalculator {
     if (result instanceof Routed routed) {
       holder = host.findByName(routed.route().device());
     } else if (result instanceof Undecided undecided) {
-      HostInterface linkPort = undecided.evidence().linkPort();
-      holder = Optional.of(linkPort == null ? undecided.evidence().numbered() : linkPort);
+      InterfaceChooser.Unverified evidence = undecided.evidence();
+      HostInterface linkPort = evidence.linkPort();
+      holder =
+          Optional.of(linkPort == null || evidence.isName() ? evidence.identified() : linkPort);
     }
     return connected.isEmpty() || !holder.map(host::portOf).equals(connected);
   }

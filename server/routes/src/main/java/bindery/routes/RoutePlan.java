@@ -66,6 +66,7 @@ public final class RoutePlan {
   private static final int SUBMITTED =
       2_048; // the kernel may have the route, even if not INSTALLED
   private static final int DOUBTED = 4_096; // INSTALLED, but a refused check may have found it lost
+  private static final int FAILING = 8_192; // REFUSED, or the result of the retry is not known yet
 
   private final int protocol;
   private final int routesMax;
@@ -88,6 +89,9 @@ public final class RoutePlan {
 
   @GuardedBy("this") private boolean needsReread;
 
+  // Whether a row may be FAILING or DOUBTED.
+  @GuardedBy("this") private boolean hasRefusals;
+
   @GuardedBy("this") private int heldBack;
 
   @GuardedBy("this") private long added;
@@ -101,10 +105,10 @@ public final class RoutePlan {
   /**
    * Statistics for metrics and the log. The last four are totals since startup.
    *
-   * @param routes routes known to be in the kernel
+   * @param routes routes known to be in the kernel; never those that are failing
    * @param wanted routes that the kernel should have
    * @param conflicts prefixes with a foreign route that points elsewhere
-   * @param failing routes whose addition or replacement the kernel refused
+   * @param failing routes whose addition or replacement the kernel refused, until a retry succeeds
    * @param heldBack routes that the last full answer lacked, kept because of the remove limit
    * @param replaced routes whose next hop, interface or expiry was changed
    * @param refused changes that the kernel refused
@@ -165,9 +169,6 @@ public final class RoutePlan {
   /** Adds or updates a route; returns false if the route limit is reached. */
   public synchronized boolean put(Route route, long validLifetime) {
     int row = table.find(route.prefix());
-    if (row >= 0 && !table.hasFlag(row, STALE)) {
-      table.clearFlags(row, DOUBTED); // a retry has succeeded
-    }
     if (row < 0) {
       if (table.size() >= routesMax) {
         return false;
@@ -607,7 +608,25 @@ public final class RoutePlan {
     if (kind == RouteChange.Kind.ADD) {
       table.clearFlags(row, INSTALLED);
     }
-    table.setFlags(row, STALE | REFUSED);
+    table.setFlags(row, STALE | REFUSED | FAILING);
+    hasRefusals = true;
+  }
+
+  /**
+   * Records that the refusals of all taken changes are marked, so the other retries have succeeded.
+   * Until then a retried route counts as failing, or each retry would reset the timers of alerts.
+   */
+  synchronized void endChanges() {
+    if (!hasRefusals) {
+      return;
+    }
+    hasRefusals = false;
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (!table.hasFlag(row, REFUSED)) {
+        table.clearFlags(row, table.hasFlag(row, STALE) ? FAILING : FAILING | DOUBTED);
+      }
+      hasRefusals |= table.hasFlag(row, FAILING | DOUBTED);
+    }
   }
 
   /**
@@ -637,8 +656,8 @@ public final class RoutePlan {
     int installed = 0;
     int failing = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      installed += table.hasFlag(row, INSTALLED) ? 1 : 0;
-      failing += table.hasFlag(row, REFUSED) ? 1 : 0;
+      installed += table.hasFlag(row, INSTALLED) && !table.hasFlag(row, FAILING | DOUBTED) ? 1 : 0;
+      failing += table.hasFlag(row, FAILING) ? 1 : 0;
     }
     return new Stats(
         installed,

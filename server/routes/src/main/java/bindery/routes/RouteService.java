@@ -1,7 +1,6 @@
 package bindery.routes;
 
 import bindery.base.DaemonThreads;
-import bindery.base.Plural;
 import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
@@ -229,24 +228,12 @@ public final class RouteService implements AutoCloseable {
     }
   }
 
-  // Some prefixes without a route are normal, for example those of PPP sessions that are down.
   private PageResponse readinessPage() {
     String problem = delegations.unavailableReason();
     if (problem.isEmpty() && isKernelFailing) {
       problem = "the kernel's routes cannot be read or changed; see event=kernel_routes_failed";
     }
-    RoutePlan.Stats stats = plan.stats();
-    int missing = delegations.skippedCount() + stats.failing();
-    String detail =
-        missing == 0
-            ? ""
-            : Plural.of(missing, "delegated prefix has", "delegated prefixes have")
-                + " no route; see the log\n";
-    return problem.isEmpty() && (missing == 0 || stats.routes() > 0)
-        ? PageResponse.text(PageResponse.OK, "ready\n" + detail)
-        : PageResponse.text(
-            PageResponse.UNAVAILABLE,
-            "not ready\n" + (problem.isEmpty() ? "" : problem + "\n") + detail);
+    return Readiness.page(problem, plan.stats(), delegations.skippedCount());
   }
 
   /**

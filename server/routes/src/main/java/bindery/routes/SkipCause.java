@@ -17,7 +17,8 @@ enum SkipCause {
           + " are on one port, set BINDERY_INTERFACE."),
   SEVERAL_PORTS(
       "Make the access node send a link-address, or lease an address to the client. If all clients"
-          + " are on one port, set BINDERY_INTERFACE. Then restart the service."),
+          + " are on one port, set BINDERY_INTERFACE, and restart the service. If a port does not"
+          + " belong on this link, remove its address."),
   NO_INTERFACE_ID(
       "Check that the port is up and has the link-address. If ports share that address, make the"
           + " relay program send an Interface-ID (dhcrelay -I), and make the client renew."),

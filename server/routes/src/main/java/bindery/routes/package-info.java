@@ -14,12 +14,12 @@
  * time, but waits no longer than a minute. Reads for foreign routes outside the delegated prefixes
  * take 1% of the time. The cost is that a lost route waits while the service lists its own routes.
  *
- * <p>Where a numeric Interface-ID is doubtful, {@code PortChecks} schedules neighbor discovery
- * probes, and {@code NextHopProber} sends them. Many customers use {@code fe80::1}. So the probes
- * ignore an answer from a port on which another client's lease has that next hop. An answer on the
- * indexed port is ignored only if the link-address names another port. If the other lease's port is
- * in doubt too, that lease counts on the port of its link-address, and on its indexed port only if
- * the link-address identifies no port. Leases with equal relay data do not explain each other's
+ * <p>Where an Interface-ID is doubtful, {@code PortChecks} schedules neighbor discovery probes, and
+ * {@code NextHopProber} sends them. Many customers use {@code fe80::1}. So the probes ignore an
+ * answer from a port on which another client's lease has that next hop. An answer on the indexed
+ * port is ignored only if the link-address names another port. If the other lease's port is in
+ * doubt too, that lease counts on the port of its link-address, and on its indexed port only if the
+ * link-address identifies no port. Leases with equal relay data do not explain each other's
  * answers. The cost is that probes cannot detect a wrong index between two such customers.
  *
  * <p>{@code RouteExplainer} runs the same classes once for one customer, for {@code --explain}.

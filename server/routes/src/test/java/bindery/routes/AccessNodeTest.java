@@ -6,9 +6,12 @@ import static bindery.routes.RouteSamples.port;
 import static bindery.routes.RouteSamples.relayed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.model.Ipv6Address;
 import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.Route;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -80,6 +83,54 @@ final class AccessNodeTest {
     relay.table.onAnswer(A, CLIENT, false);
 
     assertSkipped("2 ports are on the client's link");
+  }
+
+  private List<String> routesWith(HostInterface... ports) {
+    relay.host = RouteSamples.host(ports);
+    relay.table.recompute();
+    return relay.routes();
+  }
+
+  private static HostInterface down(HostInterface port) {
+    return new HostInterface(
+        port.name(),
+        port.index(),
+        port.kind(),
+        false,
+        Route.MAIN_TABLE,
+        List.of(),
+        "",
+        Ipv6Address.UNSPECIFIED);
+  }
+
+  @Test
+  void secondPort_thatLeavesTheLink_givesTheRouteBack() {
+    HostInterface second = port("new", 3, "2001:db8:a::2/64");
+    relay.table.onAnswer(A, CLIENT, false);
+
+    assertThat(routesWith(ETH1, second)).isEmpty();
+    assertThat(routesWith(ETH1)).containsExactly("3fff::/56 via fe80::1 dev eth1");
+
+    assertThat(routesWith(ETH1, second)).isEmpty();
+    assertThat(routesWith(ETH1, port("new", 3))).hasSize(1);
+    assertThat(routesWith(ETH1, down(second))).hasSize(1);
+  }
+
+  @Test
+  void earlierPort_thatIsDown_keepsTheRouteOffTheOthers() {
+    HostInterface second = port("second", 3, "2001:db8:a::2/64");
+    HostInterface third = port("third", 4, "2001:db8:a::3/64");
+    relay.table.onAnswer(A, CLIENT, false);
+
+    assertThat(routesWith(ETH1, second, third)).isEmpty();
+    assertThat(routesWith(down(ETH1), second, third)).isEmpty();
+    assertThat(routesWith(down(ETH1), down(second))).isEmpty();
+    assertThat(routesWith(down(ETH1), second)).isEmpty();
+    assertThat(relay.table.takeUnreported())
+        .singleElement()
+        .asString()
+        .contains("the client may be on eth1, which is down");
+    assertThat(routesWith(ETH1)).containsExactly("3fff::/56 via fe80::1 dev eth1");
   }
 
   @Test

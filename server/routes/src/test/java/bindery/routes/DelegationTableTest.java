@@ -364,6 +364,16 @@ final class DelegationTableTest {
   }
 
   @Test
+  void fallback_withANewDuidOnTheSameLine_keepsTheRoute() {
+    ClientData old = on(A, 1, P);
+    ClientData renamed =
+        new ClientData(on(A, 2, P).client(), 0, old.leases(), old.relayData(), List.of());
+
+    assertThat(routesAfterFirstOmission(renamed)).containsExactly(ON_A);
+    assertThat(routesAfterOmission(renamed)).containsExactly(ON_A);
+  }
+
+  @Test
   void fallback_withAnOlderLeaseOfAnotherClient_keepsTheRoute() {
     ClientData other = on(B, 2, P);
     ClientData outdated =

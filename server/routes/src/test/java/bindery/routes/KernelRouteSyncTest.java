@@ -309,6 +309,37 @@ final class KernelRouteSyncTest {
   }
 
   @Test
+  void check_refused_countsAsFailingUntilARetryHasSucceeded() throws IOException {
+    refuseCheck();
+    assertThat(plan.stats().routes()).isZero();
+
+    // A scrape during a retry must not restart the timer of an alert.
+    List<RoutePlan.Stats> duringRetry = new ArrayList<>();
+    kernel.duringChange = () -> duringRetry.add(plan.stats());
+    syncAfter(10);
+    assertThat(duringRetry)
+        .isNotEmpty()
+        .allMatch(stats -> stats.routes() == 0 && stats.failing() == 1);
+
+    kernel.nextHopError = route -> "";
+    syncAfter(10);
+    assertThat(plan.stats().routes()).isOne();
+    assertThat(plan.stats().failing()).isZero();
+  }
+
+  @Test
+  void renewal_refusedBeforeTheCheckOfItsPort_isNotCountedAsInstalled() throws IOException {
+    installOne();
+    plan.put(route(ONE), 9_000);
+    kernel.nextHopError = route -> "Nexthop device is not up.";
+    kernel.clear("eth1");
+    syncAfter(1);
+
+    assertThat(plan.stats().routes()).isZero();
+    assertThat(plan.stats().failing()).isOne();
+  }
+
+  @Test
   void check_refused_leavesNoRouteWhenTheLeaseEnds() throws IOException {
     refuseCheck();
     plan.remove(route(ONE).prefix());

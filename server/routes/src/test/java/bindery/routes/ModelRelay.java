@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.http.PageResponse;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.HostInterface;
@@ -23,21 +24,33 @@ import java.util.stream.IntStream;
 /**
  * Models a Linux relay for {@link RouteModelTest}: its ports, its kernel, and a polling service
  * that consists of the real table, plan and kernel synchronization. Port N has the address
- * 2001:db8:N::1.
+ * 2001:db8:N::1. A spare port without clients can join the network of port 0.
  */
 final class ModelRelay {
   static final int PORTS = 2;
+  static final String SPARE = "eth" + PORTS;
 
   private static final int REMOVE_LIMIT_PERMILLE = 100;
 
   enum PortState {
     WORKING,
     DOWN,
-    WITHOUT_ADDRESS
+    WITHOUT_ADDRESS,
+    ABSENT
+  }
+
+  enum Settings {
+    /** The service queries the links on which a port has an address. */
+    DEFAULT,
+    /** {@code BINDERY_LINK} names both links. */
+    LINKS,
+    /** {@code BINDERY_LINK} and {@code BINDERY_INTERFACE} name port 0, which has all clients. */
+    INTERFACE
   }
 
   private final FakeKernelRoutes kernel = new FakeKernelRoutes();
-  private final PortState[] ports = {PortState.WORKING, PortState.WORKING};
+  private final PortState[] ports = {PortState.WORKING, PortState.WORKING, PortState.ABSENT};
+  private final Optional<String> device;
   private final RelayScope scope;
   private int now;
   private Service service;
@@ -47,7 +60,7 @@ final class ModelRelay {
     private final int started = now;
     private InterfaceSnapshot host = readInterfaces();
     private final RouteCalculator calculator =
-        new RouteCalculator(RouteSamples.RULES, Optional.empty(), OptionalLong.empty(), () -> host)
+        new RouteCalculator(RouteSamples.RULES, device, OptionalLong.empty(), () -> host)
             .forLinks(scope.links());
     private final RoutePlan plan =
         new RoutePlan(
@@ -72,17 +85,16 @@ final class ModelRelay {
     }
   }
 
-  /**
-   * Starts a relay without routes.
-   *
-   * @param namesLinks whether it queries both links always, or only those with an address
-   */
-  ModelRelay(boolean namesLinks) {
+  /** Starts a relay without routes. */
+  ModelRelay(Settings settings) {
+    device = settings == Settings.INTERFACE ? Optional.of("eth0") : Optional.empty();
     scope =
         new RelayScope(
             RouteSamples.REQUESTOR,
             List.of(),
-            IntStream.range(0, namesLinks ? PORTS : 0).mapToObj(i -> link(i).link()).toList());
+            IntStream.range(0, settings == Settings.DEFAULT ? 0 : clientPorts())
+                .mapToObj(i -> link(i).link())
+                .toList());
     kernel.nextHopError = this::nextHopError;
     service = start();
   }
@@ -107,13 +119,21 @@ final class ModelRelay {
     return now;
   }
 
+  /** Returns the number of ports that have clients. */
+  int clientPorts() {
+    return device.isPresent() ? 1 : PORTS;
+  }
+
+  /** Returns whether a link's port is up, and is the only one with an address on that link. */
   boolean isWorking(int link) {
-    return link < PORTS && ports[link] == PortState.WORKING;
+    return link < PORTS
+        && ports[link] == PortState.WORKING
+        && (link != 0 || ports[PORTS] != PortState.WORKING);
   }
 
   void setPort(int port, PortState state) {
     ports[port] = state;
-    if (state == PortState.DOWN) {
+    if (state == PortState.DOWN || state == PortState.ABSENT) {
       kernel.clear("eth" + port);
     }
     service.schedule.onInterfaceChange("eth" + port, state != PortState.WORKING);
@@ -124,22 +144,30 @@ final class ModelRelay {
     return switch (ports[Integer.parseInt(route.device().substring("eth".length()))]) {
       case WORKING -> "";
       case DOWN -> "Nexthop device is not up.";
+      case ABSENT -> "No such device";
       case WITHOUT_ADDRESS -> route.nextHop().isLinkLocal() ? "" : "No route to host";
     };
   }
 
   private InterfaceSnapshot readInterfaces() {
-    return new InterfaceSnapshot(IntStream.range(0, PORTS).mapToObj(this::readPort).toList());
+    return new InterfaceSnapshot(
+        IntStream.range(0, ports.length)
+            .filter(port -> ports[port] != PortState.ABSENT)
+            .mapToObj(this::readPort)
+            .toList());
   }
 
   private HostInterface readPort(int port) {
+    Ipv6Address address = port == PORTS ? Ipv6Address.parse("2001:db8:0::2") : link(port).link();
     return new HostInterface(
         "eth" + port,
         port + 1,
         HostInterface.Kind.PORT,
         ports[port] != PortState.DOWN,
         Route.MAIN_TABLE,
-        isWorking(port) ? List.of(new HostInterface.Address(link(port).link(), 64)) : List.of(),
+        ports[port] == PortState.WORKING
+            ? List.of(new HostInterface.Address(address, 64))
+            : List.of(),
         "",
         Ipv6Address.UNSPECIFIED);
   }
@@ -162,7 +190,7 @@ final class ModelRelay {
       Function<QuerySubject, List<ClientData>> answers,
       Optional<Function<Ipv6Prefix, Optional<ClientData>>> holders) {
     DelegationTable table = service.table;
-    Set<QuerySubject> subjects = scope.subjects(service.host, Optional.empty());
+    Set<QuerySubject> subjects = scope.subjects(service.host, device);
     table.retain(subjects);
     table.beginRound();
     for (QuerySubject subject : subjects) {
@@ -191,6 +219,26 @@ final class ModelRelay {
     } catch (RoutesForbiddenException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns whether the service queries a link now. */
+  boolean queries(int link) {
+    return scope.subjects(service.host, device).contains(link(link));
+  }
+
+  /** Returns whether the service has a route for a prefix, even one that the kernel refuses. */
+  boolean plans(Ipv6Prefix prefix) {
+    return service.plan.contains(prefix);
+  }
+
+  /** Returns the values of the gauges. */
+  RoutePlan.Stats stats() {
+    return service.plan.stats();
+  }
+
+  /** Returns whether {@code /readyz} has the status 200. */
+  boolean isReady() {
+    return Readiness.page("", stats(), service.table.skippedCount()).status() == PageResponse.OK;
   }
 
   /** Returns the routes in the kernel. */

@@ -11,6 +11,7 @@ import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteChange;
+import bindery.wire.MessageBuilder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,12 +45,16 @@ final class PortChecksTest {
   private final List<Neighbor> sent = new ArrayList<>();
 
   private void grant(int client, String link, int number, String nextHop) {
+    grant(client, link, index(number), nextHop);
+  }
+
+  private void grant(int client, String link, MessageBuilder interfaceId, String nextHop) {
     relay.table.onChange(
         SUBJECT,
         RouteSamples.relayed(
             client,
             "::",
-            hop("2001:db8:" + link, nextHop).option(18, index(number)),
+            hop("2001:db8:" + link, nextHop).option(18, interfaceId),
             lease("3fff:" + client + "::/56", 86_400)));
     if (relay.table.checks().start()) {
       relay.table.recompute();
@@ -252,6 +257,42 @@ final class PortChecksTest {
     probeFor(60);
 
     assertThat(relay.routes()).isEmpty();
+    assertThat(sent).isEmpty();
+  }
+
+  @ParameterizedTest(name = "answers on {0}")
+  @CsvSource({"own, true", "own near1, true", "near1, false", "-, false", "uplink twin1, false"})
+  void name_thatContradictsTheLinkAddress_keepsTheRoute_andWarnsIfTheLinksPortAnswers(
+      String answering, boolean warns) {
+    grant(1, "a::1", RouteSamples.name("near1"), "fe80::1");
+    assertThat(relay.routes()).containsExactly(ROUTE + "near1");
+    probeFor(10, answering.split(" ", -1));
+
+    assertThat(relay.routes()).containsExactly(ROUTE + "near1");
+    assertThat(relay.table.takeUncertainPorts())
+        .hasSize(warns ? 1 : 0)
+        .allSatisfy(
+            text ->
+                assertThat(text)
+                    .contains("the name of near1, but link-address 2001:db8:a::1 is on own"));
+  }
+
+  @Test
+  void names_swappedBetweenClientsWithOneLinkLocalAddress_areBothReported() {
+    grant(1, "a::1", RouteSamples.name("near1"), "fe80::1");
+    grant(2, "c::1", RouteSamples.name("own"), "fe80::1");
+    probeFor(10, "own", "near1");
+
+    assertThat(relay.table.takeUncertainPorts()).hasSize(2);
+  }
+
+  @Test
+  void name_ofAPortThatBorrowsItsLinkAddress_isNotProbed() {
+    grant(1, "a::1", RouteSamples.name("bare"), "fe80::1");
+    grant(2, "d::1", RouteSamples.name("own"), "fe80::2");
+    probeFor(10);
+
+    assertThat(relay.routes()).hasSize(2);
     assertThat(sent).isEmpty();
   }
 }

@@ -6,9 +6,11 @@ import bindery.GeneratedCases;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.ModelRelay.PortState;
+import bindery.routes.ModelRelay.Settings;
 import bindery.routes.kernel.Route;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
+import bindery.wire.MessageBuilder;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -30,6 +32,11 @@ import org.junit.jupiter.api.Test;
  *   <li>After a poll of a node with current data, each such lease has its route, and no ended lease
  *       has one, unless the remove limit holds it as the manual says.
  *   <li>After a poll of Kea, no route remains for a prefix that another router's client has taken.
+ *   <li>No route moves to a port without clients.
+ *   <li>The gauge of installed routes counts no route that the kernel lacks, and every route that
+ *       works.
+ *   <li>{@code /readyz} succeeds while a route works. It fails if a node reports leases, and the
+ *       kernel has no route.
  * </ol>
  */
 final class RouteModelTest {
@@ -75,24 +82,32 @@ final class RouteModelTest {
   /**
    * One grant.
    *
+   * @param client the number of the device, which determines its next hop
+   * @param duid equals {@code client} until the device gets a new DUID
    * @param hasRelayDataInKea false if the client has regained its prefix, and not renewed it since
    */
   private record Lease(
-      Ipv6Prefix prefix, int client, int link, int granted, boolean hasRelayDataInKea) {
+      Ipv6Prefix prefix,
+      int client,
+      int duid,
+      int link,
+      int granted,
+      boolean hasRelayDataInKea,
+      boolean isBehindAccessNode) {
     Route route() {
-      String hop = client % 2 == 0 ? "fe80::" : "2001:db8:" + link + "::1:";
+      String hop = client % 2 == 0 || isBehindAccessNode ? "fe80::" : "2001:db8:" + link + "::1:";
       return new Route(
           prefix, Ipv6Address.parse(hop + (client + 1)), "eth" + link, Route.MAIN_TABLE);
     }
 
     ClientData data(int now, boolean hasRelayData) {
       LeaseOption lease = RouteSamples.lease(prefix.toString(), 86_400 + granted - now);
-      ClientData data =
-          RouteSamples.relayed(
-              client,
-              "::",
-              RouteSamples.hop("2001:db8:" + link + "::1", route().nextHop().toString()),
-              lease);
+      String peer = route().nextHop().toString();
+      MessageBuilder hop =
+          isBehindAccessNode
+              ? RouteSamples.hop("::", peer).option(18, RouteSamples.name("olt " + link))
+              : RouteSamples.hop("2001:db8:" + link + "::1", peer);
+      ClientData data = RouteSamples.relayed(duid, "::", hop, lease);
       return new ClientData(
           data.client(),
           now - granted,
@@ -105,6 +120,9 @@ final class RouteModelTest {
   private static final class Day {
     private final Random random;
     private final ModelRelay relay;
+
+    // Whether the only relay is a layer 2 access node, which sends no link-address.
+    private final boolean hasAccessNode;
     private final Map<Ipv6Prefix, Lease> leases = new TreeMap<>();
     private final Map<Ipv6Prefix, Lease> lastLeases = new TreeMap<>();
 
@@ -131,7 +149,9 @@ final class RouteModelTest {
 
     Day(Random random) {
       this.random = random;
-      relay = new ModelRelay(random.nextBoolean());
+      Settings settings = Settings.values()[random.nextInt(Settings.values().length)];
+      relay = new ModelRelay(settings);
+      hasAccessNode = settings != Settings.INTERFACE && random.nextInt(3) == 0;
       if (random.nextInt(3) == 0) {
         hiddenByKea.addAll(PREFIXES.subList(0, 25));
       }
@@ -142,13 +162,15 @@ final class RouteModelTest {
       PREFIXES.forEach(this::grant);
       poll();
       for (int step = 0; step < STEPS && fault.isEmpty(); step++) {
-        switch (random.nextInt(20)) {
+        switch (random.nextInt(22)) {
           case 0, 1, 2 -> somePrefixes().forEach(this::grant);
           case 3, 4, 5, 6 -> somePrefixes().forEach(leases::remove);
           case 7 -> somePrefixes().forEach(this::move);
           case 8 -> changePort();
           case 9 -> restart();
           case 10, 11 -> switchServer();
+          case 12 -> somePrefixes().forEach(this::changeDuid);
+          case 13 -> addPortForAMoment();
           default -> poll();
         }
         if (random.nextBoolean()) {
@@ -171,28 +193,60 @@ final class RouteModelTest {
       if (leases.containsKey(prefix)) {
         return;
       }
-      if (last != null && random.nextInt(3) == 0) {
-        put(new Lease(prefix, last.client(), last.link(), relay.now(), false));
+      // With a new DUID and no relay data, nothing would show that it is the same device.
+      if (last != null && last.duid() == last.client() && random.nextInt(3) == 0) {
+        put(prefix, last.client(), last.duid(), last.link(), false);
       } else {
-        int link = random.nextInt(5) == 0 ? OTHER_ROUTER : random.nextInt(ModelRelay.PORTS);
-        put(new Lease(prefix, clients++, link, relay.now(), true));
+        int link = random.nextInt(5) == 0 ? OTHER_ROUTER : random.nextInt(relay.clientPorts());
+        int client = clients++;
+        put(prefix, client, client, link, true);
       }
     }
 
     private void move(Ipv6Prefix prefix) {
       Lease old = leases.get(prefix);
       if (old != null) {
-        put(new Lease(prefix, old.client(), random.nextInt(OTHER_ROUTER + 1), relay.now(), true));
+        int link = random.nextInt(3) == 0 ? OTHER_ROUTER : random.nextInt(relay.clientPorts());
+        put(prefix, old.client(), old.duid(), link, true);
       }
     }
 
-    private void put(Lease lease) {
+    private void changeDuid(Ipv6Prefix prefix) {
+      Lease old = leases.get(prefix);
+      if (old != null) {
+        put(prefix, old.client(), clients++, old.link(), true);
+      }
+    }
+
+    private void put(Ipv6Prefix prefix, int client, int duid, int link, boolean hasRelayDataInKea) {
+      Lease lease =
+          new Lease(prefix, client, duid, link, relay.now(), hasRelayDataInKea, hasAccessNode);
       leases.put(lease.prefix(), lease);
       lastLeases.put(lease.prefix(), lease);
     }
 
+    private void addPortForAMoment() {
+      if (!hasAccessNode || !relay.isWorking(0)) {
+        return;
+      }
+      mayBeHeld.addAll(surplus());
+      setPortAndWait(ModelRelay.PORTS, PortState.WORKING);
+      if (random.nextBoolean()) {
+        setPortAndWait(0, PortState.DOWN);
+        setPortAndWait(0, PortState.WORKING);
+      }
+      setPortAndWait(
+          ModelRelay.PORTS, random.nextBoolean() ? PortState.ABSENT : PortState.WITHOUT_ADDRESS);
+    }
+
+    private void setPortAndWait(int port, PortState state) {
+      relay.setPort(port, state);
+      relay.refreshInterfaces();
+      tick(1);
+    }
+
     private void changePort() {
-      int port = random.nextInt(ModelRelay.PORTS);
+      int port = random.nextInt(relay.clientPorts());
       PortState broken = random.nextBoolean() ? PortState.DOWN : PortState.WITHOUT_ADDRESS;
       if (!relay.isWorking(port)) {
         relay.refreshInterfaces(); // The service has noticed the fault before it ends.
@@ -298,7 +352,7 @@ final class RouteModelTest {
       if (held == 0) {
         mayBeHeld.clear();
       } else {
-        mayBeHeld.addAll(relay.routes().keySet());
+        PREFIXES.stream().filter(relay::plans).forEach(mayBeHeld::add);
       }
     }
 
@@ -309,7 +363,7 @@ final class RouteModelTest {
     private void recordDrops(List<Lease> listed) {
       Set<Ipv6Prefix> current = new HashSet<>();
       listed.stream()
-          .filter(lease -> lease.link() != OTHER_ROUTER)
+          .filter(lease -> relay.queries(lease.link()))
           .forEach(lease -> current.add(lease.prefix()));
       reportedByKea.removeAll(current);
       droppedByKea.removeAll(current);
@@ -322,6 +376,7 @@ final class RouteModelTest {
 
     private void judgeNodePoll(int held) {
       Set<Ipv6Prefix> counted = surplus();
+      PREFIXES.stream().filter(relay::plans).filter(this::isEnded).forEach(counted::add);
       counted.removeAll(droppedByKea);
       mayBeHeld.stream().filter(this::isEnded).forEach(counted::add);
       tick(1);
@@ -340,6 +395,9 @@ final class RouteModelTest {
         if (relay.isWorking(lease.link()) && !routed.contains(lease)) {
           fail("a live lease on a working port has no route after a node's answer");
         }
+        if (relay.queries(lease.link()) && relay.isReady() && relay.routes().isEmpty()) {
+          fail("/readyz succeeds although no delegated prefix has a route");
+        }
       }
     }
 
@@ -349,9 +407,10 @@ final class RouteModelTest {
       return prefixes;
     }
 
+    // For the service, a lease also ends when it moves to a link that is not queried.
     private boolean isEnded(Ipv6Prefix prefix) {
       Lease lease = leases.get(prefix);
-      return lease == null || lease.link() == OTHER_ROUTER;
+      return lease == null || !relay.queries(lease.link());
     }
 
     private void tick(int seconds) {
@@ -365,6 +424,22 @@ final class RouteModelTest {
         } else if (routed.contains(lease)) {
           fail("a live lease on a working port has lost its route");
         }
+      }
+      if (routes.values().stream().anyMatch(route -> route.device().equals(ModelRelay.SPARE))) {
+        fail("a route has moved to a port without clients");
+      }
+      judgeMonitoring(routes.size());
+    }
+
+    private void judgeMonitoring(int inKernel) {
+      int kept = relay.stats().routes();
+      if (kept > inKernel) {
+        fail("the gauge counts a route that the kernel lacks");
+      } else if (kept < routed.size()) {
+        fail("the gauge omits a route that works");
+      }
+      if (!routed.isEmpty() && !relay.isReady()) {
+        fail("/readyz fails although a route works");
       }
     }
 

@@ -58,6 +58,7 @@ final class RoutePipelineFixture {
       kernel
           .change(plan::takeChanges)
           .forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
+      plan.endChanges();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

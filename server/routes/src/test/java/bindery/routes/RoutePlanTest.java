@@ -48,6 +48,7 @@ final class RoutePlanTest {
     kernel
         .change(plan::takeChanges)
         .forEach(refusal -> plan.markRefused(refusal.kind(), refusal.prefix()));
+    plan.endChanges();
     return List.copyOf(kernel.lines);
   }
 
