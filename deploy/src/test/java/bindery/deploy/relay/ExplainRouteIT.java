@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Plants a fault for each step of {@code bindery-routes --explain}, with a real Kea and a router in
- * its own network namespace. Each repair uncovers the fault of the next step.
+ * its own network namespace. Each repair uncovers the fault of the next step. Then plants faults
+ * between the installed route and the customer.
  */
 final class ExplainRouteIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -82,11 +83,57 @@ final class ExplainRouteIT {
       for (String customer : List.of(PREFIX, "3fff:2:0:7::9", "00030001020000000064")) {
         assertThat(explain(0, customer)).contains("5. ok: the kernel has the route " + ROUTE);
       }
+      repairLastHop();
       host.ip("-6 route add " + PREFIX + " via fe80::9 dev eth0");
       assertFails("5. FAILED: a foreign route", "Remove that route");
 
       Router.installSettings("BINDERY_LINK=2001:db8:2::1 # port2\n");
       assertThat(explain(2, PREFIX)).contains("/etc/default/bindery-routes", "not an IPv6 address");
+    }
+
+    // None of these faults changes the exit code.
+    private void repairLastHop() {
+      setForwarding(0);
+      host.ip("-6 rule add iif eth0 to 3fff:2::/32 table 7");
+      host.ip("-6 route add blackhole default table 7");
+      host.ip("-6 route add 3fff:2:0:5::/64 via fe80::9 dev eth0");
+      host.ip("link set wire2 down");
+      assertThat(explain(0, PREFIX))
+          .containsSubsequence(
+              "The route is installed.",
+              "WARNING: IPv6 forwarding is off",
+              "WARNING: the kernel drops a packet from eth0 to 3fff:2::1",
+              "ip -6 rule",
+              "WARNING: longer routes take a part of the prefix: 3fff:2:0:5::/64 via fe80::9",
+              "WARNING: port2 has no carrier",
+              "WARNING: the next hop fe80::1:64 does not answer on port2",
+              "offline, or now has another link-local address",
+              "nft list ruleset",
+              "ping -c 3 fe80::1:64%port2");
+
+      setForwarding(1);
+      host.ip("-6 route replace default via fe80::9 dev eth0 table 7");
+      host.ip("-6 route del 3fff:2:0:5::/64");
+      NetworkNamespace home = new NetworkNamespace("home").create();
+      host.ip("link set wire2 netns home");
+      home.bringUp("wire2", "fe80::1:64/64");
+      host.awaitLink("port2");
+      home.awaitLink("wire2");
+      assertThat(explain(0, PREFIX))
+          .containsOnlyOnce("WARNING")
+          .contains("takes another route: ::/0 via fe80::9 dev eth0 table 7");
+
+      host.ip("-6 rule del table 7");
+      assertThat(explain(0, PREFIX))
+          .doesNotContain("WARNING", "not checked")
+          .contains("ok: the next hop fe80::1:64 answers on port2");
+    }
+
+    private void setForwarding(int value) {
+      var unused =
+          SystemCommands.output(
+              host.command(
+                  "sh", "-c", "echo " + value + " >/proc/sys/net/ipv6/conf/all/forwarding"));
     }
 
     private RestartableProcess startServers() throws IOException {

@@ -3,29 +3,39 @@ package bindery.routes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.Route;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Collects the kernel's routes for a few prefixes, and judges whether their traffic takes the right
- * route. This is step 5 of a {@link RouteExplainer}. Not thread-safe.
+ * route. This is step 5 of a {@link RouteExplainer}. It also keeps the routes that a {@link
+ * LastHopReport} needs. Not thread-safe.
  */
 final class KernelRouteCheck implements Consumer<KernelRoute> {
   private static final String SERVICE_REMEDY =
       "Run systemctl status bindery-routes. Start the service, or restart it if its settings have"
           + " changed. If it runs, wait for one poll, and then read journalctl -u bindery-routes.";
 
+  private static final int LONGER_ROUTES_MAX = 10_000;
+
   private final List<Ipv6Prefix> prefixes;
   private final Optional<Ipv6Address> address;
   private final Predicate<KernelRoute> isOwn;
   private final int routesMax;
   private final List<KernelRoute> routes = new ArrayList<>();
+  private final List<Route> longer = new ArrayList<>();
+  private final List<KernelRoute> defaults = new ArrayList<>();
+  private final Set<String> clientPorts = new HashSet<>();
   private int ownCount;
 
   /**
@@ -46,12 +56,86 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
 
   @Override
   public void accept(KernelRoute route) {
-    ownCount += isOwn.test(route) ? 1 : 0;
+    if (isOwn.test(route)) {
+      ownCount++;
+      clientPorts.add(route.route().device());
+    }
     // The kernel lists an expired route until its garbage collection runs, but does not use it.
-    if (route.expires() >= 0
-        && prefixes.stream().anyMatch(prefix -> competes(route.route().prefix(), prefix))) {
+    if (route.expires() < 0) {
+      return;
+    }
+    Ipv6Prefix routed = route.route().prefix();
+    if (routed.length() == 0) {
+      defaults.add(route);
+    }
+    if (prefixes.stream().anyMatch(prefix -> competes(routed, prefix))) {
       routes.add(route);
     }
+    if (longer.size() < LONGER_ROUTES_MAX
+        && prefixes.stream().anyMatch(prefix -> isInside(routed, prefix))) {
+      longer.add(route.route());
+    }
+  }
+
+  private static boolean isInside(Ipv6Prefix routed, Ipv6Prefix prefix) {
+    return routed.length() > prefix.length() && prefix.contains(routed);
+  }
+
+  private Stream<Route> routesInside(Route wanted) {
+    return longer.stream()
+        .filter(each -> each.table() == wanted.table() && isInside(each.prefix(), wanted.prefix()));
+  }
+
+  /**
+   * Returns the longer routes that lead a part of the prefix elsewhere. A network of the customer's
+   * own port is not among them, because its link may be numbered from the prefix (RFC 6603).
+   */
+  List<Route> longerRoutes(Route wanted) {
+    return routesInside(wanted)
+        .filter(each -> !each.hasSameTarget(wanted))
+        .filter(each -> !(each.nextHop().isUnspecified() && each.device().equals(wanted.device())))
+        .toList();
+  }
+
+  /**
+   * Returns the address that the operator gave. Otherwise returns the prefix's first host address,
+   * or its last if a longer route takes the first.
+   */
+  Ipv6Address sampleAddress(Route wanted) {
+    Ipv6Prefix prefix = wanted.prefix();
+    Ipv6Address first = withBitsSet(prefix.address(), Math.max(prefix.length(), 127));
+    boolean isTaken = routesInside(wanted).anyMatch(each -> each.prefix().contains(first));
+    return address
+        .filter(prefix::contains)
+        .orElse(isTaken ? withBitsSet(prefix.address(), prefix.length()) : first);
+  }
+
+  private static Ipv6Address withBitsSet(Ipv6Address address, int fromBit) {
+    byte[] bytes = address.toArray();
+    for (int bit = fromBit; bit < bytes.length * Byte.SIZE; bit++) {
+      bytes[bit / Byte.SIZE] |= (byte) (0x80 >> (bit % Byte.SIZE));
+    }
+    return Ipv6Address.of(bytes);
+  }
+
+  /**
+   * Guesses where a port's traffic arrives: on the interface of its table's default route, or else
+   * on the first one in its VRF that has an address and no clients.
+   */
+  Optional<String> uplink(HostInterface port, InterfaceSnapshot host) {
+    Stream<HostInterface> byDefaultRoute =
+        defaults.stream()
+            .filter(each -> each.route().table() == port.table())
+            .sorted(Comparator.comparingLong(KernelRoute::metric))
+            .flatMap(each -> host.findByName(each.route().device()).stream());
+    Stream<HostInterface> withoutClients =
+        host.devices().stream()
+            .filter(each -> each.table() == port.table() && !each.addresses().isEmpty())
+            .filter(each -> !each.equals(port) && !clientPorts.contains(each.name()));
+    return Stream.concat(byDefaultRoute, withoutClients)
+        .filter(HostInterface::canRoute)
+        .map(HostInterface::name)
+        .findFirst();
   }
 
   private boolean competes(Ipv6Prefix routed, Ipv6Prefix prefix) {
@@ -80,7 +164,7 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
     }
     KernelRoute found = used.get();
     Route route = found.route();
-    if (route.nextHop().equals(wanted.nextHop()) && route.device().equals(wanted.device())) {
+    if (route.hasSameTarget(wanted)) {
       String note = route.table() == port.table() ? "" : ", if ip -6 rule selects that table";
       return Finding.passed("the kernel has the route " + route + note);
     }

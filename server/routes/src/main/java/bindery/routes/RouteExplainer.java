@@ -5,6 +5,7 @@ import bindery.model.LeaseKey;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceMonitor;
 import bindery.routes.kernel.IpCommand;
+import bindery.routes.kernel.IpForwarding;
 import bindery.routes.kernel.IpRoutes;
 import bindery.routes.kernel.NeighborProbe;
 import bindery.routes.kernel.Route;
@@ -29,6 +30,8 @@ import java.util.function.LongSupplier;
  *   <li>The lease has a port and a next hop.
  *   <li>The kernel has that route.
  * </ol>
+ *
+ * <p>A {@link LastHopReport} follows for each route that is installed.
  */
 public final class RouteExplainer {
   private final RouteOptions options;
@@ -59,7 +62,7 @@ public final class RouteExplainer {
   }
 
   /**
-   * Prints the steps, and returns whether each of the customer's routes is right.
+   * Prints the steps, and returns whether each of the customer's routes is installed.
    *
    * @throws IOException if this host's interfaces or routes cannot be read
    */
@@ -77,19 +80,14 @@ public final class RouteExplainer {
       answers.run(bulk, table::onAnswer);
       probe();
 
-      boolean areRight = true;
+      boolean areInstalled = true;
       for (LeaseKey lease : leases.keySet()) {
         if (leases.size() > 1) {
           out.println(lease.prefix() + ":");
         }
-        areRight &= explain(lease, answers, kernel);
+        areInstalled &= explain(lease, answers, kernel);
       }
-      if (areRight) {
-        out.println(
-            "The route is right. If the customer is still offline, check its line, and that this"
-                + " router forwards and announces the prefix.");
-      }
-      return areRight;
+      return areInstalled;
     }
   }
 
@@ -115,7 +113,8 @@ public final class RouteExplainer {
     }
   }
 
-  private boolean explain(LeaseKey lease, BulkAnswerCheck answers, KernelRouteCheck kernel) {
+  private boolean explain(LeaseKey lease, BulkAnswerCheck answers, KernelRouteCheck kernel)
+      throws InterruptedException {
     Ipv6Prefix prefix = lease.prefix();
     if (!print(2, answers.judgeScope(lease)) || !print(3, answers.judgeAnswer(lease))) {
       return printEarlierRoute(kernel, prefix);
@@ -132,7 +131,12 @@ public final class RouteExplainer {
     }
     Route route = ((RouteCalculator.Routed) result.get()).route();
     Optional<HostInterface> port = interfaces.get().findByName(route.device());
-    return print(4, judgePort(route, port)) && print(5, kernel.judge(route, port.orElseThrow()));
+    if (!print(4, judgePort(route, port)) || !print(5, kernel.judge(route, port.orElseThrow()))) {
+      return false;
+    }
+    new LastHopReport(IpForwarding.OF_THIS_HOST, kernel, interfaces.get(), out)
+        .print(route, port.orElseThrow(), table.checks().doubt(prefix));
+    return true;
   }
 
   // The service uses the interface of --interface without checking it.

@@ -63,7 +63,7 @@ import picocli.CommandLine.Option;
     abbreviateSynopsis = true,
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
-      "0:Stopped by SIGTERM or Ctrl-C. With --dry-run: the server answered. With --explain: the route is right.",
+      "0:Stopped by SIGTERM or Ctrl-C. With --dry-run: the server answered. With --explain: the route is installed.",
       "1:An error occurred, such as no permission to change routes.",
       "2:The command line is invalid.",
       "3:With --explain: a step failed.",
@@ -203,7 +203,8 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "CUSTOMER",
       description =
           "Checks the route of one prefix, address or DUID, and prints the first step that fails,"
-              + " with its remedy. Changes nothing. Uses the service's settings in"
+              + " with its remedy. For an installed route, it also checks the way to the customer."
+              + " Changes nothing. Uses the service's settings in"
               + " /etc/default/bindery-routes instead of the environment, if that file exists."
               + " Other options override them.")
   void setCustomer(@Nullable String text) {

@@ -151,7 +151,7 @@ public record NeighborProbe(IpCommand ip) {
         "neighbor",
         "show",
         "to",
-        "fe80::/10",
+        neighbors.stream().allMatch(one -> one.address().isLinkLocal()) ? "fe80::/10" : "::/0",
         "nud",
         "all");
     return states;

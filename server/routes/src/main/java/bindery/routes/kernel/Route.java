@@ -7,8 +7,13 @@ import bindery.model.Ipv6Prefix;
 public record Route(Ipv6Prefix prefix, Ipv6Address nextHop, String device, long table) {
   public static final long MAIN_TABLE = 254;
 
+  /** Returns whether both routes have the same next hop and interface. */
+  public boolean hasSameTarget(Route other) {
+    return nextHop.equals(other.nextHop) && device.equals(other.device);
+  }
+
   /** Returns the table in the syntax of iproute2, after a space; nothing for the main table. */
-  String tableArgument() {
+  public String tableArgument() {
     return table == MAIN_TABLE ? "" : " table " + table;
   }
 

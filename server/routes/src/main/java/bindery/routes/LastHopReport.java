@@ -1,0 +1,186 @@
+package bindery.routes;
+
+import bindery.model.Ipv6Address;
+import bindery.routes.kernel.Forwarding;
+import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.routes.kernel.Neighbor;
+import bindery.routes.kernel.Route;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * Prints what the kernel knows about the way from the uplink to a customer whose route is
+ * installed, and the commands that show the rest. This is the end of a {@link RouteExplainer}.
+ *
+ * <p>Its findings are warnings, and never change the exit code: a customer may be switched off, and
+ * a rule or a longer route may be intended. A check that cannot run does not stop the others.
+ */
+final class LastHopReport {
+  private static final int LONGER_ROUTES_SHOWN = 3;
+  private static final Pattern SHELL_WORD = Pattern.compile("[\\w.:%@/-]+");
+
+  private final Forwarding kernel;
+  private final KernelRouteCheck routes;
+  private final InterfaceSnapshot host;
+  private final PrintWriter out;
+
+  private interface Check {
+    Finding run() throws IOException, InterruptedException;
+  }
+
+  LastHopReport(
+      Forwarding kernel, KernelRouteCheck routes, InterfaceSnapshot host, PrintWriter out) {
+    this.kernel = kernel;
+    this.routes = routes;
+    this.host = host;
+    this.out = out;
+  }
+
+  /**
+   * Prints the report for one route.
+   *
+   * @param doubt why the route's port may be wrong; usually empty
+   */
+  void print(Route route, HostInterface port, Optional<String> doubt) throws InterruptedException {
+    Optional<String> uplink = routes.uplink(port, host);
+    out.println("The route is installed. From this router to the customer:");
+    print("forwarding", () -> judgeForwarding(uplink));
+    if (uplink.isPresent() || port.table() == Route.MAIN_TABLE) {
+      print("the route of a packet", () -> judgeLookup(route, uplink));
+    } else {
+      out.println("   not checked: the route of a packet, because the port's VRF has no uplink");
+    }
+    print(judgeLongerRoutes(route));
+    print("the carrier", () -> judgeCarrier(port));
+    if (canProbe(route.nextHop(), port)) {
+      print("the next hop", () -> judgeNextHop(route.nextHop(), port));
+    } else {
+      out.println("   not checked: the next hop, which cannot be probed on " + port.name());
+    }
+    doubt.ifPresent(text -> out.println("   WARNING: " + text));
+    printCommands(route, port);
+  }
+
+  private Finding judgeForwarding(Optional<String> uplink) throws IOException {
+    return kernel.isEnabled(uplink)
+        ? Finding.passed("IPv6 forwarding is on")
+        : new Finding(
+            "IPv6 forwarding is off",
+            "Run sysctl -w net.ipv6.conf.all.forwarding=1, and set it in /etc/sysctl.d too.");
+  }
+
+  private Finding judgeLookup(Route route, Optional<String> uplink) throws IOException {
+    Ipv6Address address = routes.sampleAddress(route);
+    String packet = "a packet from " + uplink.orElse("this host") + " to " + address;
+    Forwarding.Lookup lookup = kernel.lookUp(address, uplink);
+    String text;
+    if (lookup instanceof Forwarding.Match match) {
+      if (match.route().hasSameTarget(route)) {
+        return Finding.passed(packet + " takes this route");
+      }
+      text = packet + " takes another route: " + describe(match.route());
+    } else {
+      text = "the kernel drops " + packet + " (" + ((Forwarding.Dropped) lookup).reason() + ")";
+    }
+    return new Finding(
+        text,
+        "Unless another warning gives the cause, run ip -6 rule. The rules must lead to "
+            + (route.table() == Route.MAIN_TABLE ? "the main table" : "table " + route.table())
+            + " first.");
+  }
+
+  private Finding judgeLongerRoutes(Route route) {
+    List<Route> longer = routes.longerRoutes(route);
+    if (longer.isEmpty()) {
+      return Finding.passed("no longer route inside the prefix leads elsewhere");
+    }
+    return new Finding(
+        "longer routes take a part of the prefix: "
+            + longer.stream()
+                .limit(LONGER_ROUTES_SHOWN)
+                .map(LastHopReport::describe)
+                .collect(Collectors.joining(", "))
+            + (longer.size() > LONGER_ROUTES_SHOWN ? ", and more" : ""),
+        "Remove them, unless they are intended. To list them: ip -6 route show table all root "
+            + route.prefix());
+  }
+
+  // A connected, discarding or multipath route has no single next hop.
+  private static String describe(Route route) {
+    return route.nextHop().isUnspecified()
+        ? route.prefix()
+            + (route.device().isEmpty() ? "" : " dev " + route.device())
+            + route.tableArgument()
+        : route.toString();
+  }
+
+  private Finding judgeCarrier(HostInterface port) throws IOException {
+    return kernel.hasCarrier(port.name())
+        ? Finding.passed(port.name() + " has a carrier")
+        : new Finding(
+            port.name() + " has no carrier", "Check the cable, and the device at its other end.");
+  }
+
+  // The probe of a global address follows the main table, whatever its interface is.
+  private boolean canProbe(Ipv6Address nextHop, HostInterface port) {
+    return port.kind() == HostInterface.Kind.PORT
+        && (nextHop.isLinkLocal()
+            || (port.table() == Route.MAIN_TABLE
+                && host.portsOnNetwork(nextHop).equals(List.of(port))
+                && host.devices().stream().noneMatch(other -> other.parent().equals(port.name()))));
+  }
+
+  private Finding judgeNextHop(Ipv6Address nextHop, HostInterface port)
+      throws IOException, InterruptedException {
+    String subject = "the next hop " + nextHop;
+    if (kernel.answers(new Neighbor(nextHop, port))) {
+      return Finding.passed(subject + " answers on " + port.name());
+    }
+    return new Finding(
+        subject + " does not answer on " + port.name(),
+        "The customer is offline, or now has another "
+            + (nextHop.isLinkLocal() ? "link-local " : "")
+            + "address or port. If it is online, make it renew, and see"
+            + " kea.md#keep-the-relay-data-current. A firewall can also block neighbor discovery.");
+  }
+
+  private void printCommands(Route route, HostInterface port) {
+    String nextHop = route.nextHop() + (route.nextHop().isLinkLocal() ? "%" + port.name() : "");
+    out.println("If the customer is still offline, check what this command cannot judge:");
+    out.println("   the firewall:              nft list ruleset; ip6tables-save");
+    out.println("   the line:                  ping -c 3 " + quote(nextHop));
+    out.println("   whether packets arrive:    tcpdump -n -i any net " + route.prefix());
+    out.println(
+        "   the route for its replies: ip -6 route get REMOTE_ADDRESS from "
+            + routes.sampleAddress(route)
+            + " iif "
+            + quote(port.name()));
+    out.println("If no packet arrives, check that this router announces the prefix.");
+    out.flush();
+  }
+
+  private static String quote(String word) {
+    return SHELL_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  private void print(String subject, Check check) throws InterruptedException {
+    try {
+      print(check.run());
+    } catch (IOException e) {
+      out.println("   not checked: " + subject + ": " + e.getMessage());
+    }
+  }
+
+  private void print(Finding finding) {
+    out.println((finding.hasPassed() ? "   ok: " : "   WARNING: ") + finding.text());
+    if (!finding.hasPassed()) {
+      out.println("      " + finding.remedy());
+    }
+    out.flush();
+  }
+}

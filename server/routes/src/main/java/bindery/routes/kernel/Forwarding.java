@@ -1,0 +1,35 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Address;
+import java.io.IOException;
+import java.util.Optional;
+
+/** Reports what the kernel would do with a packet for a customer. It changes no route. */
+public interface Forwarding {
+  /** The result of a route lookup. */
+  sealed interface Lookup {}
+
+  record Match(Route route) implements Lookup {}
+
+  /** No usable route matches, or a route or rule discards the packet. */
+  record Dropped(String reason) implements Lookup {}
+
+  /**
+   * Returns whether the kernel forwards IPv6 packets.
+   *
+   * @param input the interface on which they arrive; empty if it is unknown
+   */
+  boolean isEnabled(Optional<String> input) throws IOException;
+
+  /**
+   * Looks up an address through the routing rules and tables.
+   *
+   * @param input the interface on which the packet arrives; empty for a packet from this host
+   */
+  Lookup lookUp(Ipv6Address destination, Optional<String> input) throws IOException;
+
+  boolean hasCarrier(String device) throws IOException;
+
+  /** Returns whether a neighbor answers neighbor discovery. Blocks for about a second. */
+  boolean answers(Neighbor neighbor) throws IOException, InterruptedException;
+}

@@ -1,0 +1,99 @@
+package bindery.routes.kernel;
+
+import bindery.model.Ipv6Address;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Reads the kernel's forwarding state from the {@code ip} command and from sysctl files.
+ *
+ * @param settings the directory with the IPv6 settings of each interface
+ */
+public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
+  public static final IpForwarding OF_THIS_HOST =
+      new IpForwarding(IpCommand.DEFAULT, Path.of("/proc/sys/net/ipv6/conf"));
+
+  // ip exits with this code if the kernel returns an error, and with others for its own errors.
+  private static final int KERNEL_ERROR = 2;
+
+  // An interface's own "forwarding" does not decide this. Recent kernels have "force_forwarding".
+  @Override
+  public boolean isEnabled(Optional<String> input) throws IOException {
+    if (isSet(settings.resolve("all/forwarding"))) {
+      return true;
+    }
+    try {
+      Optional<Path> forced = input.map(name -> settings.resolve(name + "/force_forwarding"));
+      return forced.isPresent() && Files.exists(forced.get()) && isSet(forced.get());
+    } catch (InvalidPathException e) {
+      return false; // The locale cannot encode the interface's name.
+    }
+  }
+
+  // The kernel answers only the first read of such a file, so that read must be buffered.
+  private static boolean isSet(Path file) throws IOException {
+    return !Files.readAllLines(file).equals(List.of("0"));
+  }
+
+  @Override
+  public Lookup lookUp(Ipv6Address destination, Optional<String> input) throws IOException {
+    List<String> arguments =
+        new ArrayList<>(
+            List.of("-N", "-j", "-6", "route", "get", "fibmatch", destination.toString()));
+    input.ifPresent(name -> arguments.addAll(List.of("iif", name)));
+    Process process = ip.start(arguments.toArray(String[]::new));
+    CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
+    byte[] output;
+    try (InputStream in = process.getInputStream()) {
+      process.getOutputStream().close();
+      output = in.readAllBytes();
+    }
+    String error = IpCommand.awaitExit(process, errors).trailingMessage();
+    if (process.exitValue() == KERNEL_ERROR) {
+      return new Dropped(error);
+    }
+    List<KernelRoute> routes = new ArrayList<>();
+    if (process.exitValue() == 0) {
+      IpRouteParser.read(new ByteArrayInputStream(output), routes::add, reason -> {});
+    }
+    if (routes.isEmpty()) {
+      throw new IOException("ip route get printed no route for " + destination + ": " + error);
+    }
+    return new Match(routes.get(0).route());
+  }
+
+  @Override
+  public boolean hasCarrier(String device) throws IOException {
+    List<String> flags = new ArrayList<>();
+    ip.list("interface", in -> readFlags(in, flags), "-j", "link", "show", "dev", device);
+    return flags.contains("LOWER_UP");
+  }
+
+  private static void readFlags(InputStream in, List<String> flags) throws IOException {
+    try (JsonParser json = IpCommand.jsonParser(in)) {
+      while (json.nextToken() != null) {
+        if (json.currentToken() == JsonToken.START_ARRAY && "flags".equals(json.currentName())) {
+          while (json.nextToken() == JsonToken.VALUE_STRING) {
+            flags.add(json.getText());
+          }
+        }
+      }
+    }
+  }
+
+  @Override
+  public boolean answers(Neighbor neighbor) throws IOException, InterruptedException {
+    return !new NeighborProbe(ip).probe(Set.of(neighbor)).isEmpty();
+  }
+}
