@@ -127,6 +127,9 @@ final class ExplainRouteIT {
       assertThat(explain(0, PREFIX))
           .doesNotContain("WARNING", "not checked")
           .contains("ok: the next hop fe80::1:64 answers on port2");
+
+      host.ip("-6 neighbor replace fe80::1:64 dev port2 lladdr 02:00:00:00:00:99");
+      assertThat(explain(0, PREFIX)).contains("WARNING: the next hop fe80::1:64 has a static");
     }
 
     private void setForwarding(int value) {

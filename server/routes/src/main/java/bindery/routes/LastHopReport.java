@@ -138,7 +138,13 @@ final class LastHopReport {
   private Finding judgeNextHop(Ipv6Address nextHop, HostInterface port)
       throws IOException, InterruptedException {
     String subject = "the next hop " + nextHop;
-    if (kernel.answers(new Neighbor(nextHop, port))) {
+    Neighbor neighbor = new Neighbor(nextHop, port);
+    if (kernel.isStatic(neighbor)) {
+      return new Finding(
+          subject + " has a static neighbor entry, so the kernel does not ask it",
+          "Compare the customer's MAC address with: ip -6 neighbor show " + nextHop);
+    }
+    if (kernel.answers(neighbor)) {
       return Finding.passed(subject + " answers on " + port.name());
     }
     return new Finding(

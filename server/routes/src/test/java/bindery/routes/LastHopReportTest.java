@@ -62,6 +62,11 @@ final class LastHopReportTest {
     }
 
     @Override
+    public boolean isStatic(Neighbor neighbor) {
+      return false;
+    }
+
+    @Override
     public boolean answers(Neighbor neighbor) {
       return true;
     }

@@ -149,7 +149,8 @@ final class RouteModelTest {
 
     Day(Random random) {
       this.random = random;
-      Settings settings = Settings.values()[random.nextInt(Settings.values().length)];
+      List<Settings> choices = List.of(Settings.values());
+      Settings settings = choices.get(random.nextInt(choices.size()));
       relay = new ModelRelay(settings);
       hasAccessNode = settings != Settings.INTERFACE && random.nextInt(3) == 0;
       if (random.nextInt(3) == 0) {

@@ -30,6 +30,11 @@ public interface Forwarding {
 
   boolean hasCarrier(String device) throws IOException;
 
+  /**
+   * Returns whether the kernel has a fixed link-layer address for a neighbor, and never asks it.
+   */
+  boolean isStatic(Neighbor neighbor) throws IOException;
+
   /** Returns whether a neighbor answers neighbor discovery. Blocks for about a second. */
   boolean answers(Neighbor neighbor) throws IOException, InterruptedException;
 }

@@ -93,6 +93,11 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
   }
 
   @Override
+  public boolean isStatic(Neighbor neighbor) throws IOException {
+    return new NeighborProbe(ip).isStatic(neighbor);
+  }
+
+  @Override
   public boolean answers(Neighbor neighbor) throws IOException, InterruptedException {
     return !new NeighborProbe(ip).probe(Set.of(neighbor)).isEmpty();
   }

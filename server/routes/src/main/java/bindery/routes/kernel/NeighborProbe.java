@@ -49,6 +49,7 @@ public record NeighborProbe(IpCommand ip) {
       Pattern.compile("(?s)thresh3 (\\d+).*? entries (\\d+)");
   private static final int TABLE_HEADER_BYTES = 1_024;
   private static final Set<String> UNVERIFIED = Set.of("STALE", "DELAY");
+  private static final Set<String> STATIC = Set.of("PERMANENT", "NOARP");
   private static final Set<String> SILENT = Set.of("", "NONE", "INCOMPLETE", "PROBE", "FAILED");
 
   /** Returns how many neighbors to probe at once, from the free space in the kernel's table. */
@@ -92,6 +93,11 @@ public record NeighborProbe(IpCommand ip) {
           neighbors.stream().filter(one -> !before.containsKey(one)).collect(Collectors.toSet());
       change("neighbor del %s", readStates(created), state -> true);
     }
+  }
+
+  /** Returns whether a neighbor has a static entry, which a probe takes for an answer. */
+  boolean isStatic(Neighbor neighbor) throws IOException {
+    return STATIC.contains(readStates(Set.of(neighbor)).getOrDefault(neighbor, ""));
   }
 
   private static boolean isSilent(Map<Neighbor, String> states, Neighbor neighbor) {
