@@ -21,6 +21,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.List;
@@ -112,7 +113,7 @@ final class AccessControlTest {
   @Test
   void listensBeyondLoopback_anyPortOnAnotherAddress_isTrue() throws IOException {
     fixture.start();
-    InetSocketAddress loopback = new InetSocketAddress("::1", 547);
+    InetSocketAddress loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 547);
     InetSocketAddress network = new InetSocketAddress("2001:db8::547", 547);
 
     assertThat(fixture.options(loopback).listensBeyondLoopback()).isFalse();
