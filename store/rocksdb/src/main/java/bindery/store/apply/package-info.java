@@ -10,8 +10,9 @@
  * each test says what it checks. The tests cover these levels:
  *
  * <ul>
- *   <li>The newest, or the named one: the examples in {@code *RulesTest} and the history tests,
- *       {@code SourceRowTest} and {@code SourceGapLogTest}.
+ *   <li>The newest, or the named one: the stories of {@code docs/internals/apply-rules.md}, which
+ *       {@code StoriesTest} runs, the examples in {@code *RulesTest} and the history tests, {@code
+ *       SourceRowTest} and {@code SourceGapLogTest}.
  *   <li>The newest: {@code RandomReplayTest}, {@code ClockEnumerationTest} and {@code
  *       UnchangedFilterTest}.
  *   <li>The newest, with upgrades from 8: {@code RandomLinkChangesTest}.

@@ -226,9 +226,15 @@ public final class ApplyFixture implements AutoCloseable {
 
     /** Returns the item's result; the default instance if it was accepted in full. */
     public ItemResult send(Item item) {
+      GroupResult result = sendForGroupResult(item);
+      return result.getItemsCount() == 0 ? ItemResult.getDefaultInstance() : result.getItems(0);
+    }
+
+    /** Sends an item, and returns a result that also shows a refusal of the session. */
+    public GroupResult sendForGroupResult(Item item) {
       GroupResult result = ApplyFixture.this.group(group(last + 1, item));
       last = result.getLastSequence();
-      return result.getItemsCount() == 0 ? ItemResult.getDefaultInstance() : result.getItems(0);
+      return result;
     }
 
     /** Sends an item with the server's clock, as a test time. */

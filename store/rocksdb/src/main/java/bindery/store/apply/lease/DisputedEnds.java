@@ -10,6 +10,9 @@ import bindery.store.source.FeederRecord;
  * Marks a lease as disputed if a server and the cluster disagree about its end or its holder.
  * Routers keep the lease, because its client may still use it. History must not vouch for it,
  * because the client may have left. The next grant or renewal clears the mark.
+ *
+ * <p>The rules are in {@code docs/internals/apply-rules.md#a-disputed-lease-keeps-its-route}.
+ * Story: disputed-end.
  */
 record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overlay) {
   // Smaller differences between two clocks are not converted.
@@ -35,26 +38,40 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
       return isCredibleAtLevel10(lost, stored);
     }
     if (lost.isPut()) {
-      return sender.isGuest()
-          && !lost.belongsTo(exchange.client())
-          && exchange.cltt() > stored.cltt();
+      return isReassignedByGuest(lost, stored);
     }
     // A journal has the ends of earlier leases.
     if (!sender.isLastRow(exchange)) {
       return false;
     }
-    boolean endsStoredGrant = lost.belongsTo(exchange.client()) && exchange.cltt() >= stored.cltt();
-    if (!lost.mayEndEarly(exchange)) {
-      // Kea soon marks a released lease as expired, and a guest's resync has only that last row.
-      return sender.isGuest()
-          && lost.isEnd()
-          && endsStoredGrant
-          && stored.isLive(sender.serverTime() + EARLY_SECONDS_MIN);
+    return lost.mayEndEarly(exchange)
+        ? isCredibleEarlyEnd(lost, stored)
+        : isReclaimedEarlyByGuest(lost, stored);
+  }
+
+  private boolean isReassignedByGuest(LeaseCandidate put, LeaseRecord stored) {
+    return sender.isGuest() && !put.belongsTo(exchange.client()) && exchange.cltt() > stored.cltt();
+  }
+
+  private boolean isCredibleEarlyEnd(LeaseCandidate end, LeaseRecord stored) {
+    if (sender.source().hasGuest(stored.feeder())) {
+      return true;
     }
+    boolean isRecent = !sender.isReplaying() || (sender.isGuest() && endsStoredGrant(end, stored));
     // A wipe on a copy ends all leases of the owner, so a deletion counts only where clients are.
-    return sender.source().hasGuest(stored.feeder())
-        || ((!sender.isReplaying() || (sender.isGuest() && endsStoredGrant))
-            && (sender.hosts().mayServeClients() || lost.isReleaseBy(exchange.client())));
+    return isRecent && (sender.hosts().mayServeClients() || end.isReleaseBy(exchange.client()));
+  }
+
+  // Kea soon marks a released lease as expired, and a guest's resync has only that last row.
+  private boolean isReclaimedEarlyByGuest(LeaseCandidate lost, LeaseRecord stored) {
+    return sender.isGuest()
+        && lost.isEnd()
+        && endsStoredGrant(lost, stored)
+        && stored.isLive(sender.serverTime() + EARLY_SECONDS_MIN);
+  }
+
+  private boolean endsStoredGrant(LeaseCandidate end, LeaseRecord stored) {
+    return end.belongsTo(exchange.client()) && exchange.cltt() >= stored.cltt();
   }
 
   private boolean isCredibleAtLevel10(LeaseCandidate end, LeaseRecord stored) {
@@ -69,7 +86,8 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
 
   /**
    * Returns true if a winning put is disputed from the start. It undoes a reported end, or another
-   * host's grant to another client, without a later exchange with its own client.
+   * host's grant to another client, without a later exchange with its own client. Story:
+   * lost-grant-returns.
    */
   boolean isDisputedGrant(LeaseDecision put) {
     if (!overlay.rules().disputesEachLease()) {
@@ -79,11 +97,17 @@ record DisputedEnds(DecodedExchange exchange, FeederRecord sender, Overlay overl
     if (stored != null && put.candidate().belongsTo(exchange.client())) {
       return stored.isEndDisputed() && exchange.cltt() <= stored.cltt();
     }
+    boolean winsDespiteClt =
+        put.verdict() == Verdict.CURRENT_STATE || put.verdict() == Verdict.CORRECTION;
+    return winsDespiteClt && (stored != null ? mayBeFromOtherHost(stored) : undoesReportedEnd(put));
+  }
+
+  private boolean mayBeFromOtherHost(LeaseRecord stored) {
+    return overlay.holds().isOnHold(sender.source().id(), stored) || sender.hosts().isTakingOver();
+  }
+
+  private static boolean undoesReportedEnd(LeaseDecision put) {
     Tombstone end = put.tombstone();
-    return (put.verdict() == Verdict.CURRENT_STATE || put.verdict() == Verdict.CORRECTION)
-        && (stored != null
-            ? overlay.holds().isOnHold(sender.source().id(), stored)
-                || sender.hosts().isTakingOver()
-            : end != null && end.omittedBy() == null);
+    return end != null && end.omittedBy() == null;
   }
 }

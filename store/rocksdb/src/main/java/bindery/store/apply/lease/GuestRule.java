@@ -14,6 +14,9 @@ import java.util.SortedSet;
  * Decides which of its newest updates a guest may apply. A guest may be a spare that serves the
  * clients, or a copy that hands out the same prefixes to test clients. So it adds and renews
  * leases, but takes none from another feeder's client.
+ *
+ * <p>The stories are in {@code
+ * docs/internals/apply-rules.md#a-guest-takes-nothing-from-another-feeder}.
  */
 record GuestRule(
     DecodedExchange exchange, FeederRecord sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
@@ -29,38 +32,52 @@ record GuestRule(
   }
 
   private boolean admitsPut(LeaseCandidate put) {
-    // The tombstone that would stop an older grant may have been purged.
-    if (exchange.cltt() < sender.time().second() - overlay.retainEndedSeconds()) {
-      return false;
-    }
+    return !isOlderThanRetention()
+        && followsStoredState(put)
+        && (isRenewal(put) || !overlapsOtherClient(put.update().key()));
+  }
+
+  // The tombstone that would stop this grant may have been purged. Story: guest-has-an-old-file.
+  private boolean isOlderThanRetention() {
+    return exchange.cltt() < sender.time().second() - overlay.retainEndedSeconds();
+  }
+
+  private boolean followsStoredState(LeaseCandidate put) {
     Tombstone end = put.tombstone();
-    if ((end != null && !follows(end.feeder(), end.cltt()))
-        || !put.rivals().stream().allMatch(stored -> follows(stored.feeder(), stored.cltt()))) {
-      return false;
-    }
-    boolean isRenewal =
-        put.existing() != null && put.belongsTo(exchange.client()) && isInUse(put.existing());
-    return isRenewal || !overlapsOtherClient(put.update().key());
+    return (end == null || follows(end.feeder(), end.cltt()))
+        && put.rivals().stream().allMatch(stored -> follows(stored.feeder(), stored.cltt()));
   }
 
   // Unlike other feeders, a guest wins no tie, and no old row wins against a CLT in the future.
+  // Story: guest-has-an-old-file.
   private boolean follows(int writer, long cltt) {
     return writer == sender.id()
         || exchange.cltt() > cltt
         || (cltt > sender.serverTime() && GuestTimes.hasJustHappened(exchange, sender));
   }
 
+  // A renewal takes nothing, even if the server nests prefixes. Story: guest-serves-clients.
+  private boolean isRenewal(LeaseCandidate put) {
+    return put.existing() != null && put.belongsTo(exchange.client()) && isInUse(put.existing());
+  }
+
+  // Only the client's own release shows that it has left. Story: guest-is-a-test-copy.
   private boolean admitsEnd(LeaseCandidate end, LeaseRecord stored) {
     if (stored.feeder() == sender.id()) {
       // The client may have returned to the owner, and the guest's clock may be ahead.
+      // Story: guest-ends-its-own-lease.
       return end.isReleaseBy(exchange.client()) || !isInUse(stored);
     }
-    // A journal can have a new grant with the same CLT after the release.
-    return end.isReleaseBy(exchange.client())
-        && (exchange.cltt() > stored.cltt()
-            || (exchange.cltt() == stored.cltt() && sender.isLastRow(exchange)));
+    return end.isReleaseBy(exchange.client()) && endsStoredGrant(stored);
   }
 
+  // A journal can have a new grant with the same CLT after the release.
+  private boolean endsStoredGrant(LeaseRecord stored) {
+    return exchange.cltt() > stored.cltt()
+        || (exchange.cltt() == stored.cltt() && sender.isLastRow(exchange));
+  }
+
+  // Story: guest-overlaps.
   private boolean overlapsOtherClient(LeaseKey lease) {
     Ipv6Prefix prefix = lease.prefix();
     for (int length : overlay.prefixLengths()) {

@@ -14,7 +14,8 @@ import java.util.Objects;
 
 /**
  * Decides whether each update of one exchange wins. {@link #verdict} has the rules in the order of
- * "Which update wins" in {@code docs/api/feeding.md}. It changes nothing.
+ * {@code docs/internals/apply-rules.md#the-order-of-the-rules}, which also has the stories. It
+ * changes nothing.
  */
 record LeaseArbiter(
     DecodedExchange exchange,
@@ -62,6 +63,8 @@ record LeaseArbiter(
     return sender.isGuest();
   }
 
+  // A put that wins anyway keeps its ordinary verdict, because history then knows its time.
+  // Story: owner-is-late.
   private boolean ownerComesFirst(LeaseCandidate lease) {
     return rules.acceptsGuests()
         && !isCorrection(lease)
@@ -78,6 +81,7 @@ record LeaseArbiter(
     }
   }
 
+  // Story: backdated-lease.
   private boolean winsDespiteClt(LeaseCandidate lease) {
     return ownerComesFirst(lease)
         || (current.overrules(lease, exchange, rules) && !unseen.endsOlderGrant(lease));
@@ -85,7 +89,7 @@ record LeaseArbiter(
 
   /**
    * A correction is a compare-and-set: it wins with any CLT, but only over the {@link LeaseVersion}
-   * that the feeder knew before it asked its server.
+   * that the feeder knew before it asked its server. Story: correction.
    */
   boolean isCorrection(LeaseCandidate lease) {
     return rules.acceptsCorrections()
@@ -110,7 +114,7 @@ record LeaseArbiter(
    * <p>Kea does not notify its partner when it replaces a prefix, so after a restart both servers
    * may have the old lease again. Neither a copy nor a correction with the old CLT may restore it.
    * A real-time update counts as a new grant. So does any other CLT, even an older one, because an
-   * administrator can backdate a lease.
+   * administrator can backdate a lease. Story: superseded-prefix.
    */
   private boolean isSuperseded(LeaseCandidate lease) {
     Tombstone tombstone = lease.tombstone();
@@ -124,6 +128,7 @@ record LeaseArbiter(
 
   // Returns true if the put restores an ended lease without a newer CLT. History already has a
   // period from that CLT to the end, so the new period must not start at the CLT.
+  // Story: correction.
   private boolean undoesEnd(LeaseCandidate lease) {
     Tombstone tombstone = lease.tombstone();
     return rules.keepsCorrectedEnds() && tombstone != null && exchange.cltt() <= tombstone.cltt();
@@ -157,21 +162,31 @@ record LeaseArbiter(
     return !order.beatsOtherLengths(lease) && !winsDespiteClt(lease);
   }
 
+  // A correction that repeats the stored lease must change nothing. Story: correction.
   private boolean differs(LeaseCandidate lease) {
-    if (CurrentStateRule.differsUntil(lease, exchange) > order.slowerNow()) {
-      return true;
-    }
+    return changesHolderOrLifetimes(lease) || changesDetailsOfLiveLease(lease);
+  }
+
+  private boolean changesHolderOrLifetimes(LeaseCandidate lease) {
+    return CurrentStateRule.differsUntil(lease, exchange) > order.slowerNow();
+  }
+
+  private boolean changesDetailsOfLiveLease(LeaseCandidate lease) {
     DecodedLease update = lease.update();
     LeaseRecord stored = lease.existing();
     BindingRecord binding = lease.binding();
-    return update.operation() == Operation.PUT
-        && stored != null
-        && binding != null
-        && stored.isLive(order.slowerNow())
-        && (stored.iaid() != update.iaid()
-            || stored.description().allowsCorrectionTo(update.description())
-            || (exchange.relayed()
-                && !binding.hasRelaysOf(exchange)
-                && !ClientLine.of(binding).isSamePath(ClientLine.of(exchange))));
+    if (!lease.isPut() || stored == null || binding == null || !stored.isLive(order.slowerNow())) {
+      return false;
+    }
+    return stored.iaid() != update.iaid()
+        || stored.description().allowsCorrectionTo(update.description())
+        || isFromOtherPath(binding);
+  }
+
+  // An exchange without relay data says nothing about the client's path.
+  private boolean isFromOtherPath(BindingRecord binding) {
+    return exchange.relayed()
+        && !binding.hasRelaysOf(exchange)
+        && !ClientLine.of(binding).isSamePath(ClientLine.of(exchange));
   }
 }

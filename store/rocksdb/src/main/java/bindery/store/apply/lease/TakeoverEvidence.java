@@ -18,40 +18,51 @@ import org.jspecify.annotations.Nullable;
 record TakeoverEvidence(
     DecodedExchange exchange, FeederRecord sender, Overlay overlay, ExchangeSizeCheck sizeCheck) {
   void record(LeaseDecision decision) {
-    LeaseCandidate lease = decision.candidate();
-    recordReplacedGuest(lease);
+    recordReplacedGuest(decision.candidate());
     if (sender.isGuest()) {
       recordGuest(decision);
-    } else if (sender.followsServer() && decision.applies() && lease.isPut()) {
-      LeaseRecord stored = lease.existing();
-      if (stored == null || stored.cltt() != exchange.cltt() || decision.verdict().overrules()) {
-        sender.hosts().countGrant(exchange.cltt(), decision.link());
-      }
-      boolean isRenewal =
-          stored != null && lease.belongsTo(exchange.client()) && stored.isLive(exchange.cltt());
-      if (!isRenewal
-          && lease.update().key().kind() == LeaseKey.Kind.PREFIX
-          && sender.source().hasGuests()) {
-        overlay.addGrantBesideGuest(lease.update().key());
-      }
+    } else if (sender.followsServer() && decision.applies() && decision.candidate().isPut()) {
+      recordOwnersGrant(decision);
     }
   }
 
-  // A client that returns to the owner shows nothing about the guest's other clients.
+  private void recordOwnersGrant(LeaseDecision put) {
+    LeaseRecord stored = put.existing();
+    boolean isRepeated =
+        stored != null && stored.cltt() == exchange.cltt() && !put.verdict().overrules();
+    if (!isRepeated) {
+      sender.hosts().countGrant(exchange.cltt(), put.link());
+    }
+    boolean isRenewal =
+        stored != null
+            && put.candidate().belongsTo(exchange.client())
+            && stored.isLive(exchange.cltt());
+    LeaseKey key = put.update().key();
+    // A new prefix ends a guest's prefixes inside it. Story: owner-covers-a-test-prefix.
+    if (!isRenewal && key.kind() == LeaseKey.Kind.PREFIX && sender.source().hasGuests()) {
+      overlay.addGrantBesideGuest(key);
+    }
+  }
+
   private void recordReplacedGuest(LeaseCandidate lease) {
     LeaseRecord stored = lease.existing();
     Duid client = exchange.client();
-    if (overlay.rules().tracksHosts()
-        && stored != null
-        && client != null
-        && stored.feeder() != sender.id()
-        && lease.isPut()
-        && lease.belongsTo(client)
-        && (sender.isGuest()
-            ? exchange.cltt() >= stored.cltt()
-            : sender.followsServer() && exchange.cltt() == stored.cltt())) {
+    if (!overlay.rules().tracksHosts() || stored == null || client == null) {
+      return;
+    }
+    boolean isOtherFeedersClient =
+        stored.feeder() != sender.id() && lease.isPut() && lease.belongsTo(client);
+    if (isOtherFeedersClient && mayReadSameServer(stored)) {
       sender.hosts().replaceGuest(stored.feeder(), client);
     }
+  }
+
+  // The owner must repeat the grant. A client that returns to it shows nothing about the guest's
+  // other clients.
+  private boolean mayReadSameServer(LeaseRecord stored) {
+    return sender.isGuest()
+        ? exchange.cltt() >= stored.cltt()
+        : sender.followsServer() && exchange.cltt() == stored.cltt();
   }
 
   private void recordGuest(LeaseDecision decision) {
@@ -60,19 +71,27 @@ record TakeoverEvidence(
     if (client != null && earlier != null) {
       sender.hosts().serveAsGuest(client, earlier.feeder(), exchange.copy());
     }
-    LeaseRecord stored = decision.existing();
-    if (decision.applies()
-        && !GuestTimes.isRealTime(exchange, sender)
-        && (stored == null || exchange.cltt() > stored.cltt())) {
+    if (isChangeFoundByResync(decision)) {
       sender.hosts().catchUpAsGuest(exchange.cltt());
     }
-    if (!overlay.rules().disputesEachLease()
-        && !decision.applies()
-        && stored != null
-        && stored.isLive(sender.time().second())
-        && isChange(decision.candidate(), stored)) {
+    if (!overlay.rules().disputesEachLease() && isRefusedChange(decision)) {
       sender.hosts().refuseAsGuest();
     }
+  }
+
+  private boolean isChangeFoundByResync(LeaseDecision decision) {
+    LeaseRecord stored = decision.existing();
+    return decision.applies()
+        && !GuestTimes.isRealTime(exchange, sender)
+        && (stored == null || exchange.cltt() > stored.cltt());
+  }
+
+  private boolean isRefusedChange(LeaseDecision decision) {
+    LeaseRecord stored = decision.existing();
+    return !decision.applies()
+        && stored != null
+        && stored.isLive(sender.time().second())
+        && isChange(decision.candidate(), stored);
   }
 
   // An end has the CLT of the last grant that its server knows, so a real-time one can be older.
@@ -86,6 +105,7 @@ record TakeoverEvidence(
 
   /**
    * Returns a lease that the client had before this grant or release; null for any other update.
+   * Such a client is no test client. Story: guest-is-removed.
    */
   private @Nullable LeaseRecord earlierLease(LeaseDecision decision, Duid client) {
     LeaseCandidate lease = decision.candidate();

@@ -11,6 +11,7 @@ import bindery.store.row.LeaseRecord;
 import bindery.store.row.Tombstone;
 import bindery.store.source.FeederRecord;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides when a server's older version must not replace the stored state, from level 10 on. A
@@ -19,6 +20,8 @@ import java.util.Objects;
  *
  * <p>That holds for a lease on hold, for one from before a takeover, and for what a guest wrote. It
  * does not hold for a grant in the future, whose time proves nothing. Times are seconds since 2000.
+ *
+ * <p>The stories are in {@code docs/internals/apply-rules.md#3-two-hosts}.
  */
 record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay overlay) {
   private static final long CLOCK_ERROR_SECONDS = 2;
@@ -29,28 +32,35 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
       return false;
     }
     Tombstone end = lease.tombstone();
-    if (end != null && lease.isPut() && isFromGuest(end) && !isInFuture(end.cltt())) {
-      boolean isSameGrant =
-          exchange.cltt() == end.cltt() && Objects.equals(end.client(), exchange.client());
-      if (exchange.cltt() < end.cltt() || isSameGrant) {
-        return true;
-      }
-    }
-    if (end != null && undoesRelease(lease, end)) {
+    if (end != null && lease.isPut() && (precedesGuestsEnd(end) || undoesRelease(lease, end))) {
       return true;
     }
     for (LeaseRecord stored : lease.rivals()) {
-      if (isOlder(lease, stored)
-          && (isFromGuest(stored) || (isOnHold(stored) && !restoresLostGrant(lease)))) {
+      if (isOlder(lease, stored) && isUnseen(lease, stored)) {
         return true;
       }
     }
     return false;
   }
 
+  // The put is the grant that a guest has ended, or an earlier one.
+  // Story: owner-has-not-seen-the-guest.
+  private boolean precedesGuestsEnd(Tombstone end) {
+    boolean isSameGrant =
+        exchange.cltt() == end.cltt() && Objects.equals(end.client(), exchange.client());
+    return isFromGuest(end)
+        && !isInFuture(end.cltt())
+        && (exchange.cltt() < end.cltt() || isSameGrant);
+  }
+
+  // Another host may have granted the stored lease. Story: takeover.
+  private boolean isUnseen(LeaseCandidate lease, LeaseRecord stored) {
+    return isFromGuest(stored) || (isOnHold(stored) && !restoresLostGrant(lease));
+  }
+
   /**
    * Marks a protected lease whose server has the same client's live grant, so that an approved
-   * sweep keeps it. Call it after the exchange has been applied.
+   * sweep keeps it. Call it after the exchange has been applied. Story: takeover.
    */
   void recordOlderVersion(LeaseDecision lost) {
     BindingRecord binding = lost.binding();
@@ -76,7 +86,8 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
 
   /**
    * Returns true for the end of an earlier grant, as when a server has returned to a snapshot. A
-   * resync follows the server, whose clock may have been set back between the rows.
+   * resync follows the server, whose clock may have been set back between the rows. Story:
+   * end-of-an-older-grant.
    */
   boolean endsOlderGrant(LeaseCandidate lease) {
     return overlay.rules().protectsUnseenGrants()
@@ -86,21 +97,31 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
         && isOlder(lease, lease.existing());
   }
 
-  /** Returns true if the update would end a guest's lease, which this server need not have. */
+  /**
+   * Returns true if the update would end a guest's lease, which this server need not have. Story:
+   * owner-has-not-seen-the-guest.
+   */
   boolean endsGuestLease(LeaseCandidate lease) {
     return !lease.isPut() && lease.existing() != null && isFromGuest(lease.existing());
   }
 
   private boolean isOlder(LeaseCandidate lease, LeaseRecord stored) {
-    return (lease.isPut() ? lease.update().granted() : exchange.cltt()) < stored.granted()
+    long granted = lease.isPut() ? lease.update().granted() : exchange.cltt();
+    return granted < stored.granted()
         && (!isInFuture(stored.granted()) || isFromFasterHost(lease, stored))
         && overlay.clocks().mayBeInUse(stored, sender.time().second(), overlay.rules())
-        // Kea reports a release with the CLT of the last grant that it knows.
-        && !(lease.isReleaseBy(exchange.client()) && lease.update().endedAt() > stored.granted());
+        && !isReleaseAfter(lease, stored);
+  }
+
+  // Kea reports a release with the CLT of the last grant that it knows, so only the time of the end
+  // shows that the client left after the stored grant. Story: end-of-an-older-grant.
+  private boolean isReleaseAfter(LeaseCandidate lease, LeaseRecord stored) {
+    return lease.isReleaseBy(exchange.client()) && lease.update().endedAt() > stored.granted();
   }
 
   // The former owner's last grants are in the future only because its clock was ahead. The new
   // owner's old rows and their expiry must not end them, but a client's own exchange may.
+  // Story: fast-former-owner.
   private boolean isFromFasterHost(LeaseCandidate lease, LeaseRecord stored) {
     return sender.hosts().followsFasterHost()
         && !sender.isFresh(exchange.cltt())
@@ -109,6 +130,7 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
   }
 
   // A new owner's clock may be behind, and that must not let its old file win. Its new grants must.
+  // Story: slow-new-owner.
   private boolean isInFuture(long stored) {
     long serverTime = sender.serverTime();
     long now =
@@ -118,7 +140,8 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
 
   /**
    * Returns true for a live grant to another client that has not released it. The stored lease may
-   * then be from a copy or an import that never saw this grant, or deleted it.
+   * then be from a copy or an import that never saw this grant, or deleted it. Story:
+   * lost-grant-returns.
    */
   private boolean restoresLostGrant(LeaseCandidate put) {
     Duid client = exchange.client();
@@ -131,27 +154,34 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
 
   // Only a later exchange with the client can undo its own Release. A single server is followed
   // even then, because an administrator may have added the lease again.
+  // Story: release-survives-takeover.
   private boolean undoesRelease(LeaseCandidate put, Tombstone end) {
     Duid client = exchange.client();
     return overlay.rules().protectsUnseenReleases()
         && sender.hosts().isTakingOver()
-        && put.isPut()
         && client != null
         && client.equals(end.client())
-        && exchange.cltt() <= end.cltt()
-        && end.end() > end.cltt() + CLOCK_ERROR_SECONDS
-        && !sender.isFresh(exchange.cltt())
+        && isGrantBefore(end)
         && RecordedReleases.mayInclude(
             overlay.reader(), put.update().key(), client, Math.min(exchange.cltt(), end.end()));
   }
 
-  // A new owner has seen what it wrote as a guest, although the converted times may look later.
-  // The earlier rows of its journal are still older.
+  // A new grant can have the CLT of a lease that ended at once, or an earlier one by a slow clock.
+  private boolean isGrantBefore(Tombstone end) {
+    boolean hasEndedLater = end.end() > end.cltt() + CLOCK_ERROR_SECONDS;
+    return exchange.cltt() <= end.cltt() && hasEndedLater && !sender.isFresh(exchange.cltt());
+  }
+
+  // After a takeover, the leases count as on hold before the sweep has put them there.
   private boolean isOnHold(LeaseRecord stored) {
-    int source = sender.source().id();
-    return overlay.holds().isOnHold(source, stored)
-        || (overlay.holds().precedesTakeover(sender, stored)
-            && !(sender.hosts().wasSlowGuest(stored.feeder()) && sender.isLastRow(exchange)));
+    return overlay.holds().isOnHold(sender.source().id(), stored)
+        || (overlay.holds().precedesTakeover(sender, stored) && !wasWrittenAsSlowGuest(stored));
+  }
+
+  // A new owner has seen what it wrote as a guest, although the converted times may look later.
+  // The earlier rows of its journal are still older. Story: slow-guest-takes-over.
+  private boolean wasWrittenAsSlowGuest(LeaseRecord stored) {
+    return sender.hosts().wasSlowGuest(stored.feeder()) && sender.isLastRow(exchange);
   }
 
   /**
@@ -165,24 +195,43 @@ record UnseenStateRule(DecodedExchange exchange, FeederRecord sender, Overlay ov
         || DhcpTime.end(lease.update().granted(), lease.update().valid()) <= order.slowerNow()) {
       return false;
     }
-    FeederState state = order.origin().state();
-    boolean isUnconfirmed = exchange.cltt() - state.clockAhead() >= state.coveredUntil();
-    if (lease.existing() != null) {
-      return isFromGuest(lease.existing())
-          && (lease.belongsTo(exchange.client())
-              ? exchange.cltt() == lease.existing().cltt()
-              : isUnconfirmed);
+    LeaseRecord stored = lease.existing();
+    if (stored == null) {
+      return isUnconfirmed(order) && losesOnlyToGuests(lease, order);
     }
-    Tombstone end = lease.tombstone();
-    boolean undoesEnd =
-        end != null
-            && isFromGuest(end)
-            && (exchange.cltt() == end.cltt() || !Objects.equals(end.client(), exchange.client()));
-    return isUnconfirmed
-        && (order.beatsSameLease(lease, exchange.client())
-            ? !order.beatsOtherLengths(lease)
-            : undoesEnd)
-        && (order.beatsOtherLengths(lease) || lease.rivals().stream().allMatch(this::isFromGuest));
+    return isFromGuest(stored)
+        && (lease.belongsTo(exchange.client()) ? isRepeatedBy(stored) : isUnconfirmed(order));
+  }
+
+  // Story: guest-repeats-the-owner.
+  private boolean isRepeatedBy(LeaseRecord stored) {
+    return exchange.cltt() == stored.cltt();
+  }
+
+  // The feeder has not yet confirmed the time of this grant, so it may have been on its way when
+  // the guest wrote. Story: owner-is-late.
+  private boolean isUnconfirmed(UpdateOrder order) {
+    FeederState state = order.origin().state();
+    return exchange.cltt() - state.clockAhead() >= state.coveredUntil();
+  }
+
+  // The put of a lease that is not stored would win without a guest's tombstone, or without the
+  // guest's prefixes of other lengths. Story: owner-is-late.
+  private boolean losesOnlyToGuests(LeaseCandidate put, UpdateOrder order) {
+    boolean losesToOtherLength = !order.beatsOtherLengths(put);
+    if (losesToOtherLength && !put.rivals().stream().allMatch(this::isFromGuest)) {
+      return false;
+    }
+    return order.beatsSameLease(put, exchange.client())
+        ? losesToOtherLength
+        : undoesGuestsEnd(put.tombstone());
+  }
+
+  // The client's own later exchange at the guest stands.
+  private boolean undoesGuestsEnd(@Nullable Tombstone end) {
+    return end != null
+        && isFromGuest(end)
+        && (exchange.cltt() == end.cltt() || !Objects.equals(end.client(), exchange.client()));
   }
 
   private boolean isFromGuest(LeaseRecord lease) {

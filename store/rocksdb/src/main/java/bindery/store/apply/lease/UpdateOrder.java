@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * stays. An end that was inferred because a resync omitted the lease loses to any put, even a copy,
  * except one from that same resync.
  *
+ * <p>The stories are in {@code docs/internals/apply-rules.md#the-newer-update-wins}.
+ *
  * @param cltt the update's CLT, in seconds since 2000
  * @param copy true if the update was read from a page or a whole file instead of received in real
  *     time
@@ -31,7 +33,10 @@ record UpdateOrder(
     long cltt, boolean copy, ItemOrigin origin, FeederRecord sender, long now, LevelRules rules) {
   private static final long SAME_SECOND_SLACK = 2;
 
-  /** Also true if the stored CLT is in the future, where it must not outrank a real-time update. */
+  /**
+   * Also true if the stored CLT is in the future, where it must not outrank a real-time update.
+   * Story: clock-set-back.
+   */
   private boolean isNewerThan(long storedCltt) {
     return cltt > storedCltt || (!copy && storedCltt > now + origin.state().futureAfter());
   }
@@ -39,6 +44,7 @@ record UpdateOrder(
   /**
    * Compares with what this feeder or another one wrote. A server that is behind sees all recent
    * changes of other servers in its future, and that must not let the old rows of its file win.
+   * Story: slow-source.
    */
   private boolean isNewerThan(long storedCltt, int writer) {
     boolean isOldRow =
@@ -72,19 +78,27 @@ record UpdateOrder(
     };
   }
 
+  // One feeder's items are in order, so its last one wins a tie. Story: tombstone.
   private boolean putBeats(LeaseRecord existing) {
+    boolean followsOwnPut = !copy && existing.feeder() == origin.feeder();
     return isNewerThan(existing.cltt(), existing.feeder())
-        || (cltt == existing.cltt() && !copy && existing.feeder() == origin.feeder());
+        || (cltt == existing.cltt() && followsOwnPut);
   }
 
   private boolean putBeats(Tombstone tombstone, Duid client) {
-    boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
     return isNewerThan(tombstone.cltt(), tombstone.feeder())
-        || (cltt == tombstone.cltt() && tombstone.isInferredByOtherSync(origin))
-        || (cltt == tombstone.cltt()
-            && !copy
-            && ((tombstone.feeder() == origin.feeder() && !isReplayedEnd(tombstone))
-                || isOtherClient));
+        || (cltt == tombstone.cltt() && putWinsTie(tombstone, client));
+  }
+
+  private boolean putWinsTie(Tombstone tombstone, Duid client) {
+    // No server has reported this end. Story: swept-lease-returns.
+    if (tombstone.isInferredByOtherSync(origin)) {
+      return true;
+    }
+    // The partner's put may only repeat the grant that has ended. Story: pair-in-one-second.
+    boolean followsOwnEnd = tombstone.feeder() == origin.feeder() && !isReplayedEnd(tombstone);
+    boolean isOtherClient = tombstone.client() != null && !tombstone.client().equals(client);
+    return !copy && (followsOwnEnd || isOtherClient);
   }
 
   /**
@@ -93,7 +107,7 @@ record UpdateOrder(
    * restore the lease. Kea does not change the CLT on a release, so CLTs cannot show this.
    *
    * <p>Returns false if the lease ended within two seconds of its CLT, because a new grant may then
-   * have the same CLT.
+   * have the same CLT. Story: journal-replay.
    */
   private boolean isReplayedEnd(Tombstone tombstone) {
     long began = origin.state().replayBegan();
@@ -104,7 +118,7 @@ record UpdateOrder(
   }
 
   /**
-   * Returns true if this end removes the stored lease.
+   * Returns true if this end removes the stored lease. Story: end-by-another-client.
    *
    * @param client the client in the update; null for a decline without a client
    * @param isDecline a decline ends the lease whichever client holds it
@@ -121,7 +135,7 @@ record UpdateOrder(
 
   /**
    * Returns true if this put replaces all prefixes of other lengths. Kea's {@code lease6-update}
-   * can keep the CLT, so even a copy wins a tie.
+   * can keep the CLT, so even a copy wins a tie. Story: other-length.
    */
   boolean beatsOtherLengths(LeaseCandidate put) {
     for (LeaseCandidate.OtherLength other : put.otherLengths()) {
@@ -136,15 +150,17 @@ record UpdateOrder(
   /**
    * Returns true if the update reports the expiry of a lease that has expired only by a clock that
    * is or was ahead. The client still uses that lease. Reads hide it until the clock is corrected.
+   * Story: early-expiry.
    */
   boolean isEarlyExpiry(LeaseCandidate candidate) {
     LeaseRecord stored = candidate.existing();
-    return stored != null
-        && candidate.update().operation() == Operation.END
-        && candidate.update().reason() == EndReason.EXPIRED
-        && stored.isLive(now)
-        && (!stored.isLive(now + origin.state().futureAfter())
-            || (candidate.update().isReasonAssumed() && expiresByReportedClock(stored)));
+    boolean isExpiry = candidate.isEnd() && candidate.update().reason() == EndReason.EXPIRED;
+    if (stored == null || !isExpiry || !stored.isLive(now)) {
+      return false;
+    }
+    boolean hasExpiredByLead = !stored.isLive(now + origin.state().futureAfter());
+    return hasExpiredByLead
+        || (candidate.update().isReasonAssumed() && expiresByReportedClock(stored));
   }
 
   // Returns true if the server's reported clock decides whether the lease has expired, instead of
@@ -158,7 +174,8 @@ record UpdateOrder(
 
   /**
    * Returns true if this copy is older than the stored lease, and has expired by both cluster time
-   * and its server's clock. It then does not show that the server holds the stored lease.
+   * and its server's clock. It then does not show that the server has the stored lease. Story:
+   * resync.
    */
   boolean isExpiredOlderCopy(LeaseCandidate lost) {
     LeaseRecord stored = lost.existing();
@@ -174,12 +191,14 @@ record UpdateOrder(
     return now + Math.min(0, origin.state().futureAfter());
   }
 
+  // A replay that repeats the end replaces its tombstone, so that later rows win again.
+  // Story: journal-replay.
   private boolean endBeats(Tombstone tombstone) {
-    boolean isReached =
+    boolean isReachedByReplay =
         cltt == tombstone.cltt()
             && tombstone.feeder() == origin.feeder()
             && isReplayedEnd(tombstone);
-    return !copy && (isNewerThan(tombstone.cltt(), tombstone.feeder()) || isReached);
+    return !copy && (isNewerThan(tombstone.cltt(), tombstone.feeder()) || isReachedByReplay);
   }
 
   /**

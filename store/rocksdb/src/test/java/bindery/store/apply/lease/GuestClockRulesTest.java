@@ -1,7 +1,5 @@
 package bindery.store.apply.lease;
 
-import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
-import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.TwoHosts.GRANTED;
 import static bindery.store.apply.TwoHosts.at;
@@ -13,7 +11,6 @@ import bindery.log.v1.Lease.EndReason;
 import bindery.store.apply.ApplyFixture.Feed;
 import bindery.store.apply.TwoHosts;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -71,17 +68,6 @@ final class GuestClockRulesTest {
   }
 
   @Test
-  void expiryAtTheOwner_doesNotEndTheRenewalOfAGuestThatIsAhead() {
-    hosts.store.setNow(GRANTED + 997);
-    guest.sendWithClock(put(0, GRANTED + 1_057).item(), GRANTED + 1_057);
-
-    hosts.store.setNow(GRANTED + 1_001);
-    hosts.owner.send(at(0, GRANTED).end(lease(0), EndReason.EXPIRED));
-
-    assertThat(hosts.served()).contains(0);
-  }
-
-  @Test
   void renewal_winsAfterTheOwnersClockWasSetBack_butAnOldRowDoesNot() {
     hosts.owner.sendWithClock(put(3, TIME - 3_600).item(), TIME - 3_600);
 
@@ -100,38 +86,6 @@ final class GuestClockRulesTest {
     hosts.owner.sendWithClock(put(3, TIME).item(), TIME);
 
     assertThat(hosts.granted(4)).isEqualTo(TIME);
-  }
-
-  @Test
-  void takeoverFromAFastOwner_keepsItsLastGrantsUntilTheClientReturns() {
-    hosts.owner.sendWithClock(put(0, TIME + 600).item(), TIME + 600);
-    guest.sendWithClock(put(4, TIME).item(), TIME);
-    Feed spare = hosts.takeOver();
-
-    spare.sendWithClock(BEGIN_SYNC, TIME);
-    List.of(0, 1, 2, 3).forEach(client -> spare.send(put(client, GRANTED)));
-    spare.send(END_SYNC);
-    hosts.store.stepAll();
-    spare.send(at(0, GRANTED).end(lease(0), EndReason.EXPIRED));
-    assertThat(hosts.granted(0)).isEqualTo(TIME + 600);
-
-    spare.send(put(0, TIME));
-    assertThat(hosts.granted(0)).isEqualTo(TIME);
-  }
-
-  @Test
-  void takeoverOfASlowGuest_putsNoneOfItsOwnLeasesOnHold() {
-    guest.sendWithClock(put(0, TIME - 10).item(), TIME - 10);
-    Feed spare = hosts.takeOver();
-
-    spare.sendWithClock(BEGIN_SYNC, TIME - 10);
-    spare.send(put(0, TIME - 10));
-    List.of(1, 2, 3).forEach(client -> spare.send(put(client, GRANTED)));
-    spare.send(END_SYNC);
-    hosts.store.stepAll();
-
-    assertThat(hosts.onHold()).isZero();
-    assertThat(hosts.granted(0)).isEqualTo(TIME - 10);
   }
 
   @Test

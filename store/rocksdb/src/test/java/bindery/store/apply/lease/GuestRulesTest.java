@@ -13,25 +13,27 @@ import bindery.log.v1.Apply;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.Command;
 import bindery.log.v1.Item;
+import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.EndReason;
-import bindery.log.v1.Settings;
 import bindery.log.v1.Source;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
+import bindery.store.apply.LogEntryApplier;
 import bindery.store.apply.TwoHosts;
+import bindery.store.apply.job.JobLimits;
+import bindery.store.model.EntryLimits;
 import bindery.store.model.Guests;
 import bindery.store.source.SourceActivity;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests what a guest may change, what its owner may change of that, and which clients count as
- * moved.
+ * Tests the state of a guest, and which clients count as moved. {@code StoriesTest} checks most of
+ * what a guest and its owner may change.
  */
 final class GuestRulesTest {
   private static final int TESTER = 99;
@@ -58,43 +60,6 @@ final class GuestRulesTest {
   }
 
   @Test
-  void guest_addsRenewsAndReleases() {
-    guest.send(put(4, NOW));
-    guest.send(put(0, NOW));
-    guest.send(at(1, GRANTED).end(lease(1), EndReason.RELEASED));
-
-    assertThat(hosts.served()).containsExactly(0, 2, 3, 4);
-    assertThat(hosts.granted(0)).isEqualTo(NOW);
-  }
-
-  @Test
-  void guest_cannotWipeExpireDeclineShortenOrSweep() {
-    guest.send(at(0, NOW).end(lease(0), EndReason.RELEASED).reasonAssumed());
-    guest.send(at(1, NOW).end(lease(1), EndReason.EXPIRED));
-    guest.send(at(TESTER, NOW).end(lease(2), EndReason.DECLINED));
-    guest.send(put(3, GRANTED - 50));
-    hosts.resync(guest);
-
-    assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
-    assertThat(hosts.granted(3)).isEqualTo(GRANTED);
-    assertThat(hosts.store.jobs()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @ValueSource(
-      strings = {"3fff:1:0:100::/56", "3fff:1:0:100::/60", "3fff:1:0:1ff::/64", "3fff:1::/48"})
-  void guest_overlapsAnotherClientsPrefixOnlyAfterItsExpiry(String text) {
-    LeaseKey prefix = StoreSamples.prefix(text);
-
-    guest.send(at(TESTER, NOW).put(prefix));
-    assertThat(hosts.holds(TESTER, prefix)).isFalse();
-
-    hosts.store.setNow(NOW + 2_000);
-    guest.send(at(TESTER, NOW + 2_000).put(prefix));
-    assertThat(hosts.holds(TESTER, prefix)).isTrue();
-  }
-
-  @Test
   void guest_doesNotCoverAGrantOfTheSameEntry() {
     LeaseKey outer = StoreSamples.prefix("3fff:2::/48");
     Item inner = at(5, NOW).put(StoreSamples.prefix("3fff:2:0:10::/60")).item();
@@ -111,15 +76,21 @@ final class GuestRulesTest {
   }
 
   @Test
-  void oldFileOfAGuest_revivesNothing() {
-    hosts.store.settings(Settings.newBuilder().setRetainEndedSeconds(300));
-    hosts.resync(owner, 0, 1, 2);
-    hosts.resync(owner, 0, 1, 2);
+  void guestsPrefix_isRefused_ifTheBindingsInsideItAreTooLargeToCheck(@TempDir Path directory) {
+    EntryLimits fewBytes = new EntryLimits(1, 2_000, 4_000, 1_500, 3, 3, 6);
+    try (ApplyFixture store =
+        new ApplyFixture(directory, new LogEntryApplier(JobLimits.STANDARD, fewBytes))) {
+      Feed first = store.feed(TwoHosts.session("a"));
+      for (int client = 0; client < 8; client++) {
+        first.send(put(client, NOW - 2_000)); // has expired
+      }
+      Feed second = store.feed(TwoHosts.session("guest").setGuestOf("a"));
 
-    guest.send(put(3, GRANTED));
-    guest.send(put(4, NOW - 400));
-
-    assertThat(hosts.served()).containsExactly(0, 1, 2);
+      assertThat(second.send(at(TESTER, NOW).put(StoreSamples.prefix("3fff:1::/48"))).getOutcome())
+          .isEqualTo(ItemResult.Outcome.STALE);
+      assertThat(second.send(at(TESTER, NOW).put(lease(0))))
+          .isEqualTo(ItemResult.getDefaultInstance());
+    }
   }
 
   @Test
@@ -146,70 +117,6 @@ final class GuestRulesTest {
     assertThat(after.getFeeders(1).hasClock()).isFalse();
     assertThat(after.getFeeders(1).hasCoverage()).isFalse();
     assertThat(SourceActivity.lastContactMillis(after)).isEqualTo(before.getLastItemMillis());
-  }
-
-  @Test
-  void ownersResync_keepsWhatTheGuestWrote_untilTheGuestIsRemoved() {
-    guest.send(put(4, NOW));
-    guest.send(put(0, NOW));
-    guest.send(at(1, GRANTED).end(lease(1), EndReason.RELEASED));
-    hosts.store.setNow(NOW + 20);
-
-    hosts.resync(owner, 0, 1, 2);
-    assertThat(hosts.served()).containsExactly(0, 2, 4);
-    assertThat(hosts.granted(0)).isEqualTo(NOW);
-    assertThat(hosts.store.jobs()).isEmpty();
-
-    hosts.removeFeeder("guest");
-    assertThat(hosts.served()).contains(4);
-    hosts.resync(owner, 0, 2);
-    assertThat(hosts.onHold()).as("the guest has served clients").isEqualTo(2);
-
-    hosts.acceptSweep();
-    hosts.resync(owner, 0, 2);
-    assertThat(hosts.served()).containsExactly(0, 2);
-    assertThat(hosts.granted(0)).isEqualTo(GRANTED);
-  }
-
-  @Test
-  void testLeasesOfARemovedGuest_needNoApproval() {
-    guest.send(put(4, NOW));
-
-    hosts.removeFeeder("guest");
-    hosts.resync(owner, 0, 1, 2, 3);
-
-    assertThat(hosts.served()).containsExactly(0, 1, 2, 3);
-  }
-
-  @Test
-  void ownersGrantThatArrivesLate_replacesATestClient() {
-    guest.send(at(TESTER, NOW + 5).put(lease(4)).put(lease(5)));
-    guest.send(at(TESTER, NOW + 5).end(lease(5), EndReason.RELEASED));
-
-    owner.send(put(4, NOW + 5));
-    owner.send(put(5, NOW + 1));
-
-    assertThat(hosts.served()).contains(4, 5);
-  }
-
-  @Test
-  void ownersOldGrant_doesNotReplaceTheNextClientAtTheGuest() {
-    guest.send(at(0, GRANTED).end(lease(0), EndReason.RELEASED));
-    guest.send(at(7, NOW).put(lease(0)));
-
-    hosts.resync(owner, 0, 1, 2, 3);
-
-    assertThat(hosts.holds(7, lease(0))).isTrue();
-  }
-
-  @Test
-  void grantThatACopyDeliversFirst_isStillTheOwners() {
-    guest.send(put(4, NOW));
-    owner.send(put(4, NOW));
-
-    guest.send(at(4, NOW).end(lease(4), EndReason.RELEASED).reasonAssumed());
-
-    assertThat(hosts.served()).contains(4);
   }
 
   @Test
@@ -254,26 +161,6 @@ final class GuestRulesTest {
   }
 
   @Test
-  void guest_cannotWipeALeaseThatItHasRenewed() {
-    guest.send(put(0, NOW));
-
-    guest.send(at(0, NOW).end(lease(0), EndReason.RELEASED).reasonAssumed());
-
-    assertThat(hosts.served()).contains(0);
-  }
-
-  @Test
-  void prefixThatTheGuestHasRenewed_passesToItsServersNextClient() {
-    guest.send(put(0, NOW));
-    // Without lease affinity, Kea reports a release as a deletion.
-    guest.send(at(0, NOW).end(lease(0), EndReason.RELEASED).reasonAssumed());
-
-    guest.send(at(7, NOW + 5).put(lease(0)));
-
-    assertThat(hosts.holds(7, lease(0))).isTrue();
-  }
-
-  @Test
   void ownersClients_countAlsoIfTheGuestGivesThemOtherPrefixes() {
     guest.send(at(0, NOW).put(lease(1)));
     guest.send(at(1, NOW).put(lease(7)));
@@ -281,17 +168,6 @@ final class GuestRulesTest {
     guest.send(at(TESTER, NOW).put(lease(2)));
 
     assertThat(moved()).isEqualTo(2);
-  }
-
-  @Test
-  void ownersNewGrant_endsATestPrefixInsideIt() {
-    LeaseKey inner = StoreSamples.prefix("3fff:1:0:510::/60");
-    guest.send(at(TESTER, NOW).put(inner));
-    assertThat(hosts.holds(TESTER, inner)).isTrue();
-
-    owner.send(put(4, NOW + 1));
-
-    assertThat(hosts.holds(TESTER, inner)).isFalse();
   }
 
   @Test

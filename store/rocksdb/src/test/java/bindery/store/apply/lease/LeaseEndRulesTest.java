@@ -97,13 +97,6 @@ class LeaseEndRulesTest {
   }
 
   @Test
-  void end_older_isStale() {
-    feed.send(alice(10).put(LEASE));
-    assertThat(feed.send(alice(9).end(LEASE))).isEqualTo(STALE);
-    assertThat(store.holder("2001:db8:1::1")).contains(ALICE);
-  }
-
-  @Test
   void end_nothingHeld_leavesATombstoneAndIsAccepted() {
     assertThat(feed.send(alice(10).end(LEASE))).isEqualTo(ACCEPTED);
     assertThat(store.tombstone(LEASE).orElseThrow().client()).isEqualTo(ALICE);

@@ -3,6 +3,7 @@ package bindery.store.apply.lease;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.Item;
 import bindery.log.v1.ItemResult;
 import bindery.log.v1.Lease.EndReason;
 import bindery.model.DhcpTime;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which of two updates to a lease wins. */
+/** Tests which of two updates to a lease wins. {@code StoriesTest} has most of the ties. */
 class UpdateOrderRulesTest {
   private static final Duid ALICE = StoreSamples.client(1);
   private static final Duid BOB = StoreSamples.client(2);
@@ -140,65 +141,9 @@ class UpdateOrderRulesTest {
   }
 
   @Test
-  void copy_equalTimeAsTombstone_doesNotRestoreLease() {
-    feed.send(alice(10).put(LEASE));
-    feed.send(alice(12).end(LEASE));
-    assertThat(partner.send(alice(12).put(LEASE).copy())).isEqualTo(STALE);
-    assertThat(store.binding(link, ALICE)).isEmpty();
-  }
-
-  @Test
-  void put_equalTimeSameFeeder_applies() {
-    feed.send(alice(10).put(LEASE));
-    assertThat(feed.send(alice(10).put(LEASE, 20, 30))).isEqualTo(ACCEPTED);
-    assertThat(store.lease(link, ALICE, LEASE).validEnd()).isEqualTo(storeTime(40));
-  }
-
-  @Test
-  void put_equalTimeOtherFeeder_keepsStoredLease() {
-    feed.send(alice(10).put(LEASE));
-    assertThat(partner.send(alice(10).put(LEASE, 20, 30))).isEqualTo(STALE);
-    assertThat(partner.send(bob(10).put(LEASE))).isEqualTo(STALE);
-    assertThat(store.holder("2001:db8:1::1")).contains(ALICE);
-    assertThat(store.lease(link, ALICE, LEASE).validEnd())
-        .isEqualTo(storeTime(10 + ExchangeBuilder.VALID));
-  }
-
-  @Test
-  void put_equalTimeOtherFeederAfterSameClientsEnd_isStale() {
-    feed.send(alice(10).put(LEASE));
-    feed.send(alice(10).end(LEASE));
-    assertThat(partner.send(alice(10).put(LEASE))).isEqualTo(STALE);
-    assertThat(store.holder("2001:db8:1::1")).isEmpty();
-  }
-
-  @Test
   void put_equalTimeOtherFeederAfterAnonymousEnd_isStale() {
     feed.send(ExchangeBuilder.withoutClient(10).end(LEASE, EndReason.DECLINED));
     assertThat(partner.send(alice(10).put(LEASE))).isEqualTo(STALE);
-    assertThat(store.holder("2001:db8:1::1")).isEmpty();
-  }
-
-  @Test
-  void put_equalTimeOtherFeederAfterOtherClientsEnd_applies() {
-    feed.send(alice(10).put(LEASE));
-    feed.send(alice(10).end(LEASE));
-    assertThat(partner.send(bob(10).put(LEASE))).isEqualTo(ACCEPTED);
-    assertThat(store.holder("2001:db8:1::1")).contains(BOB);
-  }
-
-  @Test
-  void put_equalTimeSameFeederAfterSameClientsEnd_applies() {
-    feed.send(alice(10).put(LEASE));
-    feed.send(alice(10).end(LEASE));
-    assertThat(feed.send(alice(10).put(LEASE))).isEqualTo(ACCEPTED);
-    assertThat(store.holder("2001:db8:1::1")).contains(ALICE);
-  }
-
-  @Test
-  void end_equalTimeOtherFeederAfterSameClientsPut_applies() {
-    feed.send(alice(10).put(LEASE));
-    assertThat(partner.send(alice(10).end(LEASE))).isEqualTo(ACCEPTED);
     assertThat(store.holder("2001:db8:1::1")).isEmpty();
   }
 
@@ -225,13 +170,6 @@ class UpdateOrderRulesTest {
         .isEqualTo(
             STALE.toBuilder().setNewerCltt(ApplyFixture.START + ApplyFixture.NOW + 500).build());
     assertThat(clt()).isEqualTo(storeTime(ApplyFixture.NOW + 500));
-  }
-
-  @Test
-  void put_storedCltNoLongerInFuture_isStale() {
-    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
-    store.setNow(ApplyFixture.NOW + 500);
-    assertThat(feed.send(alice(ApplyFixture.NOW - 5).put(LEASE))).isEqualTo(STALE);
   }
 
   // An end carries the CLT of its grant, and an HA pair can bring an old lease back.
@@ -282,6 +220,20 @@ class UpdateOrderRulesTest {
     assertThat(store.feed("other", "a").send(alice(10).put(LEASE).copy())).isEqualTo(STALE);
   }
 
+  @Test
+  void copy_withAnEarlierCltOrGrantButNotBoth_reportsNoStoredClt() {
+    feed.send(alice(20).put(LEASE));
+
+    assertThat(partner.send(copyGrantedAt(10, 20))).isEqualTo(STALE);
+    assertThat(partner.send(copyGrantedAt(20, 10))).isEqualTo(STALE);
+  }
+
+  private static Item copyGrantedAt(long granted, long clt) {
+    Item.Builder copy = alice(clt).put(LEASE).copy().item().toBuilder();
+    copy.getExchangeBuilder().getLeasesBuilder(0).setGranted(ApplyFixture.START + granted);
+    return copy.build();
+  }
+
   // Clients.
 
   @Test
@@ -299,13 +251,6 @@ class UpdateOrderRulesTest {
     feed.send(bob(11).put(LEASE));
     assertThat(store.binding(link, ALICE)).isEmpty();
     assertThat(store.verify().bindings()).isEqualTo(1);
-  }
-
-  @Test
-  void put_olderOfAnotherClient_isStale() {
-    feed.send(alice(10).put(LEASE));
-    assertThat(feed.send(bob(9).put(LEASE))).isEqualTo(STALE);
-    assertThat(store.holder("2001:db8:1::1")).contains(ALICE);
   }
 
   @Test

@@ -18,6 +18,7 @@ import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,24 @@ final class VerdictBoundaryRulesTest {
     kea.send(at(-storeTime(NOW)).put(P, -1, -1).options("name").copy());
     assertThat(store.bindingOf(P).orElseThrow().options().toArray())
         .isEqualTo(ExchangeBuilder.option("name").toByteArray());
+  }
+
+  @Test
+  void copyOfTheSameGrant_isAConflictOnlyFromAnotherPath() {
+    kea.send(at(0).line("port", "fe80::a").put(P));
+    Item.Builder samePath = askingCopy(at(0).line("port", "fe80::a")).toBuilder();
+    ByteString emptyUnknownOption = ByteString.fromHex("fff00000");
+    samePath
+        .getExchangeBuilder()
+        .setRelayData(samePath.getExchange().getRelayData().concat(emptyUnknownOption));
+
+    assertThat(kea.send(askingCopy(at(0))).getConflictsList()).as("not relayed").isEmpty();
+    assertThat(kea.send(samePath.build()).getConflictsList()).isEmpty();
+    assertThat(kea.send(askingCopy(at(0).line("other", "fe80::a"))).getConflictsList()).hasSize(1);
+  }
+
+  private static Item askingCopy(ExchangeBuilder exchange) {
+    return exchange.put(P).copy().reportConflicts().item();
   }
 
   private void grantAndRelease(int endedAt) {
