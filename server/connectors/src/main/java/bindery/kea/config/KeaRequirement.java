@@ -273,7 +273,6 @@ public enum KeaRequirement {
   }
 
   public String toMarkdownRow() {
-    return "| `%s` | %s | %s. | %s. | %s. |"
-        .formatted(label(), feeders.text, condition, effect, fullRemedy());
+    return "| `%s` | %s | %s. | %s. |".formatted(label(), feeders.text, condition, effect);
   }
 }

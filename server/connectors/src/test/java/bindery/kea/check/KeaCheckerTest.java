@@ -461,7 +461,7 @@ final class KeaCheckerTest {
   void manual_listsTheRequirements() throws IOException {
     Path file = Checkout.file("docs", "reference", "kea-feeders.md");
     String page = Files.readString(file);
-    String header = "| check | feeder | requirement | otherwise | remedy |";
+    String header = "| check | feeder | requirement | otherwise |";
     int begin = page.indexOf(header);
     String rows =
         Arrays.stream(KeaRequirement.values())
@@ -470,7 +470,7 @@ final class KeaCheckerTest {
     String expected =
         page.substring(0, begin)
             + header
-            + "\n|---|---|---|---|---|\n"
+            + "\n|---|---|---|---|\n"
             + rows
             + page.substring(page.indexOf("\n\n", begin));
     if (Boolean.getBoolean("pages.write")) {
