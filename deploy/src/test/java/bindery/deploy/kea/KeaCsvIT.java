@@ -1,6 +1,7 @@
 package bindery.deploy.kea;
 
 import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaVersion;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +13,9 @@ import org.junit.jupiter.api.io.TempDir;
 final class KeaCsvIT {
   @Test
   void tailer_withKillsAndFileCleanups_matchesKea(@TempDir Path directory) throws Exception {
-    Testbed.run(directory, KeaRunParameters.TIMEOUT_MINUTES, KeaCsvRun::run);
+    Testbed.run(
+        directory,
+        KeaRunParameters.TIMEOUT_MINUTES,
+        testbed -> KeaCsvRun.run(testbed, KeaVersion.INSTALLED));
   }
 }

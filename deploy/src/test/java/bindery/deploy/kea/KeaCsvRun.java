@@ -9,6 +9,7 @@ import bindery.deploy.kea.RandomProcessKiller.Victim;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.KeaServer;
+import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
@@ -29,8 +30,8 @@ final class KeaCsvRun {
 
   private KeaCsvRun() {}
 
-  static void run(Testbed testbed) throws Exception {
-    KeaServer kea = testbed.start(LoadNetwork.forCsvFeeder());
+  static void run(Testbed testbed, KeaVersion version) throws Exception {
+    KeaServer kea = testbed.start(LoadNetwork.forCsvFeeder(version));
     KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
     RestartableProcess feeder =
         testbed.startFeeder("kea-csv", "--position=" + testbed.directory().resolve("position"));

@@ -9,6 +9,7 @@ import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaSubnet;
+import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
@@ -59,7 +60,7 @@ final class ServerReplacementRun {
 
   static void run(Testbed testbed) throws Exception {
     testbed.start(
-        LoadNetwork.forCsvFeeder()
+        LoadNetwork.forCsvFeeder(KeaVersion.INSTALLED)
             .leaseFile(KeaConfig.LEASE_FILE, 3_600)
             .subnets(
                 new KeaSubnet(20, "2001:db8:d::/64")

@@ -57,9 +57,9 @@ public final class LoadNetwork {
                 .prefixes("3fff:c:8000::/36", 56));
   }
 
-  /** Returns the configuration of the installed Kea for a {@code kea-csv} feeder. */
-  public static KeaConfig forCsvFeeder() throws IOException {
-    return keaConfig(KeaVersion.INSTALLED, 0).hook("lease_cmds").withoutLeaseCache();
+  /** Returns the configuration of a Kea for a {@code kea-csv} feeder. */
+  public static KeaConfig forCsvFeeder(KeaVersion version) throws IOException {
+    return keaConfig(version, 0).hook("lease_cmds").withoutLeaseCache();
   }
 
   /**
