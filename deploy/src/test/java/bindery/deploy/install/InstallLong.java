@@ -40,4 +40,15 @@ final class InstallLong {
         DOCS.toRealPath().toString(),
         System.getProperty("bindery.debs"));
   }
+
+  @Test
+  void pilotPage_besideAPair_lacksOnlyThePartnersLeasesDuringAFailover(@TempDir Path directory)
+      throws Exception {
+    NamespaceRunner.run(
+        PairPilotRun.class,
+        MINUTES_MAX,
+        directory.toString(),
+        DOCS.toRealPath().toString(),
+        System.getProperty("bindery.debs"));
+  }
 }

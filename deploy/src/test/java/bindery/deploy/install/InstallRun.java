@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -50,12 +49,11 @@ final class InstallRun {
     InstallRun run = new InstallRun(Path.of(arguments[0]), Path.of(arguments[2]));
     Path docs = Path.of(arguments[1]);
     List<DocCommands.Step> guide = DocCommands.read(docs.resolve("install.md"));
-    String output = String.join("", run.runGuide(guide));
-    // answered on both ports, 547 and 5473
-    assertThat(output.split(PREFIX, -1)).as(output).hasSize(3);
+    run.runGuide(guide);
     run.checkNodeShells();
     run.checkKeaGuide(docs.resolve("kea.md"));
     run.feedTestBinding();
+    run.checkBothLeasequeryPorts();
     List<DocCommands.Step> maintenance = DocCommands.read(docs.resolve("maintain.md"));
     run.checkSystemdService(maintenance);
     BackupHost backups = new BackupHost(run.machines.get("admin"));
@@ -83,9 +81,8 @@ final class InstallRun {
     return page.stream().filter(step -> step.target().equals(target)).findFirst().orElseThrow();
   }
 
-  // Runs the guide's steps for a new cluster, and returns their output.
-  private List<String> runGuide(List<DocCommands.Step> page) {
-    List<String> outputs = new ArrayList<>();
+  // Runs the guide's steps for a new cluster.
+  private void runGuide(List<DocCommands.Step> page) {
     for (DocCommands.Step step : page) {
       if (List.of("pilot", "restoring", "joining", "moving").contains(step.target())) {
         continue; // PilotRun follows this branch
@@ -107,9 +104,7 @@ final class InstallRun {
       List<String> printed =
           targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
       step.assertOutput(printed.get(0)); // the guide shows only the first node's output
-      outputs.addAll(printed);
     }
-    return outputs;
   }
 
   // A login shell on a node can follow the runbooks, but cannot change the cluster.
@@ -134,10 +129,23 @@ final class InstallRun {
     admin("bindery link delete kea1/1 --server n1", "alice");
   }
 
-  // The guide removes its test data, but the remaining checks need a binding to query.
+  // The remaining checks need a binding to query.
   private void feedTestBinding() {
     admin("bindery link put a 2001:db8:a::/64 --server n1", "alice");
     feed(PREFIX, 1_764_000_001);
+  }
+
+  // The guide's configuration lets admin query on port 547, and with TLS on port 5473.
+  private void checkBothLeasequeryPorts() {
+    String output =
+        machines.get("admin").runChecked(
+            """
+            . ~/edge-north/alice.env
+            bindery query link 2001:db8:a::1 --server n3
+            bindery query relay 0003000102005e1000aa --tls --server n1
+            """);
+    assertThat(output).contains("from n3:547", "from n1:5473");
+    assertThat(output.split(PREFIX, -1)).as(output).hasSize(3);
   }
 
   private static String property(SystemdContainer node, String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.kea.KeaAppArmor;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -53,7 +54,7 @@ final class KeaGuide {
       if (machine == null) {
         continue;
       }
-      if (step.commands().startsWith("kea-dhcp6 -t")) {
+      if (KeaAppArmor.testsConfig(step.commands())) {
         addToKeaConfig(kea, settings.next());
       }
       runStep(machine, step);
@@ -63,8 +64,9 @@ final class KeaGuide {
 
   /** Runs a block in a new shell. One with output is repeated until the feeder has caught up. */
   static void runStep(SystemdContainer machine, DocCommands.Step step) {
+    String commands = KeaAppArmor.confine(step.commands());
     if (step.expectedOutput().isEmpty()) {
-      machine.runChecked(step.commands());
+      machine.runChecked(commands);
       return;
     }
     int exit = step.expectedOutput().startsWith("store-extended-info:") ? 3 : 0; // a failed check
@@ -73,7 +75,7 @@ final class KeaGuide {
         .pollInterval(Duration.ofSeconds(1))
         .untilAsserted(
             () -> {
-              SystemdContainer.CommandResult result = machine.run(step.commands());
+              SystemdContainer.CommandResult result = machine.run(commands);
               step.assertOutput(result.output());
               assertThat(result.exit()).as(result.output()).isEqualTo(exit);
             });

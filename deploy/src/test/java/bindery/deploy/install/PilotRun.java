@@ -1,23 +1,16 @@
 package bindery.deploy.install;
 
+import static bindery.deploy.install.PilotRouter.duid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.DocCommands;
-import bindery.deploy.testbed.client.DhcpClient;
-import bindery.deploy.testbed.client.DhcpLease.Ia;
-import bindery.deploy.testbed.client.DhcpTransport;
 import bindery.deploy.testbed.client.RawDhcpMessage;
-import bindery.deploy.testbed.client.SimulatedRelayHop;
-import bindery.deploy.testbed.process.SystemCommands;
-import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.deploy.testbed.kea.KeaAppArmor;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -28,11 +21,9 @@ import java.util.Map;
 final class PilotRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final String AS_OPERATOR = ". ~/edge-north/alice.env\n";
-  private static final String LINK = "2001:db8:1::1";
-  private static final String ROUTER = "2001:db8:ff::7";
-  private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
+  private static final String KEA = "2001:db8:ff::1";
 
-  private static final Path DEBIAN_13 =
+  static final Path DEBIAN_13 =
       Path.of(
           System.getenv().getOrDefault("MACHINE_ROOTS", "/var/cache/bindery/machines"), "trixie");
 
@@ -48,7 +39,7 @@ final class PilotRun {
   private final GuideMachines machines;
   private final SystemdContainer kea;
   private final Path docs;
-  private final Map<Integer, DhcpClient> clients = new HashMap<>();
+  private final PilotRouter router = new PilotRouter();
 
   private PilotRun(GuideMachines machines, Path docs) {
     this.machines = machines;
@@ -59,22 +50,21 @@ final class PilotRun {
   public static void main(String[] arguments) throws Exception {
     Path deb = InstallRun.find(Path.of(arguments[2]), "bindery_.*");
     GuideMachines machines = new GuideMachines(DEBIAN_13, Path.of(arguments[0]), deb, Map.of());
-    SystemCommands.run("ip address add " + ROUTER + "/64 dev lan nodad");
     new PilotRun(machines, Path.of(arguments[1])).followPilotPage();
   }
 
   private void followPilotPage() throws IOException {
     kea.runChecked(KEA_SETUP);
-    grantPrefix(1);
+    router.grantPrefix(1, KEA);
 
     Path page = docs.resolve("pilot.md");
     for (DocCommands.Step step : DocCommands.read(page)) {
       String commands = step.commands();
-      if (commands.startsWith("kea-dhcp6 -t")) {
+      if (KeaAppArmor.testsConfig(commands)) {
         KeaGuide.addToKeaConfig(kea, DocCommands.jsonBlocks(page).get(0));
       } else if (commands.contains("systemctl start bindery")) {
-        grantPrefix(2);
-      } else if (commands.contains("grep " + ROUTER)) {
+        router.grantPrefix(2, KEA);
+      } else if (commands.contains("grep " + PilotRouter.ADDRESS)) {
         checkReinstallation();
         queryAsRouter();
         assertThat(kea.runChecked("bindery relay list")).contains("stored for 1 of 2 bindings");
@@ -112,7 +102,7 @@ final class PilotRun {
             .atMost(TIMEOUT)
             .until(
                 () -> Instant.now().getEpochSecond(), time -> kea.run(history + time).exit() == 0);
-    relay(1, RawDhcpMessage.RELEASE);
+    router.relay(1, RawDhcpMessage.RELEASE, KEA);
     await().atMost(TIMEOUT).until(() -> kea.run("bindery lease find 2001:db8:8::1").exit() == 4);
 
     followInstallPage();
@@ -123,7 +113,11 @@ final class PilotRun {
           .contains(duid(1));
       assertThat(
               admin.runChecked(
-                  AS_OPERATOR + "bindery query link " + LINK + " --tls --server " + node.name()))
+                  AS_OPERATOR
+                      + "bindery query link "
+                      + PilotRouter.LINK
+                      + " --tls --server "
+                      + node.name()))
           .contains(duid(2), duid(3))
           .doesNotContain(duid(1));
     }
@@ -134,7 +128,7 @@ final class PilotRun {
   private void followInstallPage() throws IOException {
     for (DocCommands.Step step : DocCommands.read(docs.resolve("install.md"))) {
       if (step.commands().contains("enable --now bindery-kea-csv")) {
-        grantPrefix(3); // while no feeder runs
+        router.grantPrefix(3, KEA); // while no feeder runs
       }
       List<SystemdContainer> targets = hostsOf(step).stream().map(machines::get).toList();
       if (step.commands().strip().endsWith("\nbindery status")) {
@@ -159,38 +153,14 @@ final class PilotRun {
     };
   }
 
-  private static void queryAsRouter() throws IOException {
-    byte[] query = SocketRequestor.byLink(InetAddress.getByName(LINK).getAddress(), false);
+  private void queryAsRouter() {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
         .untilAsserted(
             () ->
-                assertThat(SocketRequestor.sendFrom(ROUTER, PILOT, query).clientData())
+                assertThat(router.query().clientData())
                     .extracting(client -> client.relayData().isEmpty())
                     .containsExactlyInAnyOrder(true, false));
-  }
-
-  // A Rebind needs no server DUID, and Kea grants a new prefix for it.
-  private void grantPrefix(int client) throws IOException {
-    relay(client, RawDhcpMessage.REBIND);
-  }
-
-  private static String duid(int client) {
-    return "0003000102005e2000%02x".formatted(client);
-  }
-
-  /** Relays a client's message to Kea, and waits for the reply. */
-  private void relay(int number, int type) throws IOException {
-    DhcpClient client =
-        clients.computeIfAbsent(number, key -> new DhcpClient(duid(key), List.of(Ia.prefix(1))));
-    SimulatedRelayHop hop =
-        new SimulatedRelayHop(
-            SimulatedRelayHop.parseAddress(LINK),
-            SimulatedRelayHop.parseAddress("fe80::" + number),
-            new byte[0]);
-    try (DhcpTransport transport = DhcpTransport.ofRelay(ROUTER, List.of("2001:db8:ff::1"))) {
-      client.accept(transport.exchange(client.message(type).via(List.of(hop))));
-    }
   }
 }

@@ -67,8 +67,8 @@ final class KeaTlsLong {
     assertThat(testbed.output(onHost(primary, "curl -sk https://127.0.0.1:8765/metrics")))
         .containsPattern("bindery_kea_leases_total\\{outcome=\"committed\"} [1-9]");
     assertThat(DocCommands.read(DOC))
-        .filteredOn(step -> step.target().equals("tls"))
-        .isNotEmpty()
+        .filteredOn(step -> List.of("tls", "checked").contains(step.target()))
+        .hasSize(2)
         .allSatisfy(step -> step.assertOutput(testbed.output(onHost(primary, step.commands()))));
     feeders.forEach(feeder -> assertThat(feeder.log()).doesNotContain("kea_check_failed"));
   }

@@ -9,6 +9,7 @@ import bindery.deploy.testbed.client.Customer;
 import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.cluster.Node;
+import bindery.deploy.testbed.kea.KeaAppArmor;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.kea.KeaSubnet;
@@ -187,7 +188,7 @@ final class TroubleshootRun {
     String script =
         "stty cols 200; cd %s; %s\n".formatted(directory, environment)
             + SERVICES
-            + step.commands().replace("--server n1", "--server 127.0.0.1");
+            + KeaAppArmor.confine(step.commands()).replace("--server n1", "--server 127.0.0.1");
     try (Terminal terminal = new Terminal(testbed.program(), directory, script)) {
       String screen = ERASED_PROGRESS.matcher(terminal.awaitScreen()).replaceAll("");
       System.out.print("$ " + step.commands() + screen);

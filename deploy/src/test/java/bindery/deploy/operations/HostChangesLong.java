@@ -25,7 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
  * of docs/maintain.md and docs/recover.md. A host's new address is another loopback address.
  */
 final class HostChangesLong {
-  private static final Path DOC = Path.of("..", "docs", "maintain.md");
+  private static final Path MAINTAIN = Path.of("..", "docs", "maintain.md");
+  private static final Path RECOVER = Path.of("..", "docs", "recover.md");
   private static final String LINK = "2001:db8:a::1";
   private static final int LINES = 50;
 
@@ -54,7 +55,8 @@ final class HostChangesLong {
 
     moved.stop();
     startJoining(moved, "n4", cluster.nodes());
-    runDocumented("moved");
+    DocCommands.Step replace = step(MAINTAIN, "moved");
+    replace.assertOutput(run(replace.commands()));
     assertReplicates();
   }
 
@@ -69,13 +71,18 @@ final class HostChangesLong {
     awaitProblem(first, "member-address", stored, first.raftAddress());
 
     first.stop();
-    runDocumented("renumbered");
+    // The test uses the new directory in place, so it skips the commands that move it.
+    run(step(RECOVER, "stopped").commands().split(" &&", 2)[0]);
     first.set("node", "m1").set("data", first.dataDirectory() + "-new");
     first.setMembers(List.of(first)).start().awaitReady();
     for (int number = 2; number <= 3; number++) {
       startJoining(cluster.node(number), "m" + number, List.of(first, cluster.node(number)));
+      run(
+          step(RECOVER, "rejoined")
+              .commands()
+              .replace("m2 10.0.0.2:5471", "m" + number + " " + cluster.node(number).raftAddress())
+              .replace("m2", "m" + number));
     }
-    runDocumented("rejoined");
     assertReplicates();
   }
 
@@ -136,15 +143,15 @@ final class HostChangesLong {
   private static List<String> diskCommand(String target, Node node, Path newDisk)
       throws IOException {
     String commands =
-        step(target)
+        step(MAINTAIN, target)
             .commands()
             .replace("/var/lib/bindery", node.dataDirectory().toString())
             .replace("/mnt/new-disk", newDisk.toString());
     return List.of("sh", "-ec", commands);
   }
 
-  private static DocCommands.Step step(String target) throws IOException {
-    return DocCommands.read(DOC).stream()
+  private static DocCommands.Step step(Path page, String target) throws IOException {
+    return DocCommands.read(page).stream()
         .filter(each -> each.target().equals(target))
         .findFirst()
         .orElseThrow();
@@ -175,16 +182,15 @@ final class HostChangesLong {
     cluster.assertHashesMatch();
   }
 
-  private void runDocumented(String target) throws IOException {
+  /** Runs commands of the manual, one on each line, and returns their output. */
+  private String run(String commands) {
     Map<String, String> replacements =
         Map.of(
-            "10.1.0.2:5471", cluster.node(2).raftAddress(),
             "10.1.0.3:5471", cluster.node(3).raftAddress(),
             "--server n1", "--server " + cluster.node(1).apiAddress(),
             "/var/lib/bindery", cluster.node(1).dataDirectory().toString());
-    DocCommands.Step step = step(target);
     StringBuilder output = new StringBuilder();
-    for (String line : step.commands().lines().toList()) {
+    for (String line : commands.lines().toList()) {
       String command = line.replaceFirst("^bindery ", "");
       for (Map.Entry<String, String> each : replacements.entrySet()) {
         command = command.replace(each.getKey(), each.getValue());
@@ -192,6 +198,6 @@ final class HostChangesLong {
       PackagedProgram.CommandResult result = program.runSuccessfully(command.split(" "));
       output.append(result.out()).append(result.err());
     }
-    step.assertOutput(output.toString());
+    return output.toString();
   }
 }

@@ -115,7 +115,6 @@ final class OperateDocIT {
                 "temporary",
                 "rehearsal",
                 "moved",
-                "renumbered",
                 "rejoined",
                 "renewal",
                 "copy",

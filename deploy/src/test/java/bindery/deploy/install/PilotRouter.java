@@ -1,0 +1,58 @@
+package bindery.deploy.install;
+
+import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease.Ia;
+import bindery.deploy.testbed.client.DhcpTransport;
+import bindery.deploy.testbed.client.RawDhcpMessage;
+import bindery.deploy.testbed.client.SimulatedRelayHop;
+import bindery.deploy.testbed.process.SystemCommands;
+import bindery.deploy.testbed.router.SocketRequestor;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Plays the router of docs/pilot.md: it relays its clients' messages, and queries the pilot. */
+final class PilotRouter {
+  static final String ADDRESS = "2001:db8:ff::7";
+  static final String LINK = "2001:db8:1::1";
+
+  private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
+
+  private final Map<Integer, DhcpClient> clients = new HashMap<>();
+
+  /** Adds the router's address to the bridge of {@link SystemdContainer#prepareNetwork}. */
+  PilotRouter() {
+    SystemCommands.run("ip address add " + ADDRESS + "/64 dev lan nodad");
+  }
+
+  static String duid(int client) {
+    return "0003000102005e2000%02x".formatted(client);
+  }
+
+  /** Gets or renews a prefix. A Rebind needs no server DUID, and Kea grants a new prefix for it. */
+  void grantPrefix(int client, String kea) throws IOException {
+    relay(client, RawDhcpMessage.REBIND, kea);
+  }
+
+  /** Relays a client's message to the Kea at this address, and waits for the reply. */
+  void relay(int number, int type, String kea) throws IOException {
+    DhcpClient client =
+        clients.computeIfAbsent(number, key -> new DhcpClient(duid(key), List.of(Ia.prefix(1))));
+    SimulatedRelayHop hop =
+        new SimulatedRelayHop(
+            SimulatedRelayHop.parseAddress(LINK),
+            SimulatedRelayHop.parseAddress("fe80::" + number),
+            new byte[0]);
+    try (DhcpTransport transport = DhcpTransport.ofRelay(ADDRESS, List.of(kea))) {
+      client.accept(transport.exchange(client.message(type).via(List.of(hop))));
+    }
+  }
+
+  /** Queries the link without asking for the relay data, as many routers do. */
+  SocketRequestor.Answer query() throws IOException {
+    byte[] query = SocketRequestor.byLink(SimulatedRelayHop.parseAddress(LINK), false);
+    return SocketRequestor.sendFrom(ADDRESS, PILOT, query);
+  }
+}
