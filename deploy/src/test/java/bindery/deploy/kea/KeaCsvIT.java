@@ -2,6 +2,7 @@ package bindery.deploy.kea;
 
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.kea.KeaVersion;
+import bindery.deploy.testbed.load.LoadNetwork;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,6 @@ final class KeaCsvIT {
     Testbed.run(
         directory,
         KeaRunParameters.TIMEOUT_MINUTES,
-        testbed -> KeaCsvRun.run(testbed, KeaVersion.INSTALLED));
+        testbed -> KeaCsvRun.run(testbed, LoadNetwork.forCsvFeeder(KeaVersion.INSTALLED)));
   }
 }

@@ -8,10 +8,9 @@ import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaServer;
-import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
-import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.time.Duration;
 
@@ -30,8 +29,8 @@ final class KeaCsvRun {
 
   private KeaCsvRun() {}
 
-  static void run(Testbed testbed, KeaVersion version) throws Exception {
-    KeaServer kea = testbed.start(LoadNetwork.forCsvFeeder(version));
+  static void run(Testbed testbed, KeaConfig config) throws Exception {
+    KeaServer kea = testbed.start(config);
     KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
     RestartableProcess feeder =
         testbed.startFeeder("kea-csv", "--position=" + testbed.directory().resolve("position"));
