@@ -138,8 +138,10 @@ final class InstallRun {
   // The guide's configuration lets admin query on port 547, and with TLS on port 5473.
   private void checkBothLeasequeryPorts() {
     String output =
-        machines.get("admin").runChecked(
-            """
+        machines
+            .get("admin")
+            .runChecked(
+                """
             . ~/edge-north/alice.env
             bindery query link 2001:db8:a::1 --server n3
             bindery query relay 0003000102005e1000aa --tls --server n1
