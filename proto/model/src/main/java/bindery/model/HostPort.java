@@ -87,6 +87,11 @@ public record HostPort(String host, int port) {
   }
 
   private static HostPort read(String text, int defaultPort) {
+    int schemeEnd = text.indexOf("://");
+    if (schemeEnd > 0) {
+      throw new IllegalArgumentException(
+          "this is a URL; omit " + text.substring(0, schemeEnd) + ":// and any path");
+    }
     if (defaultPort == NO_PORT || !isGlobal(text)) {
       checkBrackets(text);
     }

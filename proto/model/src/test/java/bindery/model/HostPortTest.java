@@ -22,6 +22,14 @@ final class HostPortTest {
   }
 
   @Test
+  void parse_url_saysToOmitTheScheme() {
+    assertThatThrownBy(() -> HostPort.parse("http://n1:5470", 547))
+        .hasMessageContaining("omit http://");
+    assertThatThrownBy(() -> HostPort.read("https://[2001:db8::1]:5470/"))
+        .hasMessage("this is a URL; omit https:// and any path");
+  }
+
+  @Test
   void parse_malformedText_throwsWithExpectedForm() {
     for (String text :
         List.of(

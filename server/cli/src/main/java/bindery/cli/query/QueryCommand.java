@@ -90,6 +90,11 @@ public abstract sealed class QueryCommand extends BaseCommand {
     return Optional.empty();
   }
 
+  /** Returns the end of the error message for a key that fits no query type. */
+  String invalidKeyHint() {
+    return "";
+  }
+
   @Override
   public final Integer call() throws CommandException, InterruptedException {
     PrintWriter err = err();
@@ -198,7 +203,7 @@ public abstract sealed class QueryCommand extends BaseCommand {
                               .contains(
                                   commandLine().getCommandSpec().qualifiedName() + " " + key + " "))
                   .map(suggestion -> "; did you mean: " + suggestion + "?")
-                  .orElse(""),
+                  .orElseGet(this::invalidKeyHint),
           e);
     }
   }
@@ -279,6 +284,12 @@ public abstract sealed class QueryCommand extends BaseCommand {
     @Override
     LeaseQuery query(int transactionId, Duid requestor, String key) {
       return LeaseQuery.byLink(transactionId, requestor, Ipv6Address.parse(key));
+    }
+
+    @Override
+    String invalidKeyHint() {
+      return "; leasequery finds a link by an address, not by its name: bindery link list shows"
+          + " the prefixes of each link";
     }
   }
 

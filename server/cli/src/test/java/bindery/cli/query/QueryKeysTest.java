@@ -246,4 +246,12 @@ final class QueryKeysTest {
     assertThat(run.exit()).as(run.err()).isEqualTo(2);
     assertThat(run.err()).contains(expectedMessage);
   }
+
+  @Test
+  void link_givenByName_pointsToTheListOfLinks() {
+    CommandRun run = query("", "query", "link", "campus");
+
+    assertThat(run.exit()).as(run.err()).isEqualTo(2);
+    assertThat(run.err()).contains("campus", "bindery link list");
+  }
 }

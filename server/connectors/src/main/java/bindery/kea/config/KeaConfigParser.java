@@ -18,8 +18,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +40,8 @@ public final class KeaConfigParser {
 
   /** The average number of pools, relay addresses and interface-ids that the limit allows. */
   static final int PARTS_PER_SUBNET = 3;
+
+  private static final String LEASE_FILE_START = "address,";
 
   private static final int PROBLEMS_MAX = 1_000;
   // These bound the JSON tree of the global settings and the current subnet.
@@ -154,9 +158,28 @@ public final class KeaConfigParser {
 
   private static KeaSyntaxException syntaxError(
       Path file, IncludeExpander text, String message, IOException cause) {
+    if (isLeaseFile(file)) {
+      return new KeaSyntaxException(
+          file
+              + ": this is a lease file (expected Kea's configuration, such as"
+              + " /etc/kea/kea-dhcp6.conf); to import leases, use bindery feed kea-csv",
+          cause);
+    }
     return new KeaSyntaxException(
         text.encodingProblem().map(problem -> file + ": not JSON: " + problem).orElse(message),
         cause);
+  }
+
+  private static boolean isLeaseFile(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false; // opening a pipe again could block
+    }
+    byte[] start = LEASE_FILE_START.getBytes(StandardCharsets.US_ASCII);
+    try (InputStream in = Files.newInputStream(file)) {
+      return Arrays.equals(in.readNBytes(start.length), start);
+    } catch (IOException e) {
+      return false; // the caller reports the syntax error instead
+    }
   }
 
   /** Parses a response and closes the stream, without waiting for Kea to close the connection. */

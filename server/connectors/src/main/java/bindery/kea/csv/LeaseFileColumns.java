@@ -94,7 +94,7 @@ final class LeaseFileColumns {
               + (missing.size() == 1 ? "column " : "columns ")
               + String.join(", ", missing)
               + " (expected address,duid,valid_lifetime,expire,..., as in kea-leases6.csv)"
-              + (resemblesHeader(names) ? "" : EDITED_FILE_HINT));
+              + hintFor(names));
     }
     Map<String, Integer> indexes = new HashMap<>();
     for (int i = 0; i < names.size(); i++) {
@@ -110,6 +110,13 @@ final class LeaseFileColumns {
       indexes.put(KEA_COLUMNS.get(i), i);
     }
     return new LeaseFileColumns(indexes, names.size(), hasKeaOrder);
+  }
+
+  private static String hintFor(List<String> names) {
+    if (names.contains("client_id") && !names.contains("duid")) {
+      return "; this is a DHCPv4 lease file, and Bindery stores only DHCPv6 leases";
+    }
+    return resemblesHeader(names) ? "" : EDITED_FILE_HINT;
   }
 
   /** Returns whether the names are meant as a header, even if it lacks columns. */

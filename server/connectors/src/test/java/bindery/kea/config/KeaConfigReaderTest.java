@@ -183,6 +183,13 @@ final class KeaConfigReaderTest {
   }
 
   @Test
+  void read_leaseFile_namesTheCommandForLeases() {
+    assertThatThrownBy(() -> parseLinks("address,duid,valid_lifetime,expire\n"))
+        .hasMessageContaining(file + ": this is a lease file")
+        .hasMessageContaining("bindery feed kea-csv");
+  }
+
+  @Test
   void read_duplicateKey_isRefused() {
     assertThatThrownBy(() -> parseLinks("{ \"Dhcp6\": { \"subnet6\": [], \"subnet6\": [] } }"))
         .hasMessageContaining("subnet6");

@@ -393,6 +393,16 @@ final class KeaLeaseFileReaderTest {
   }
 
   @Test
+  void header_ofDhcpv4File_isNamedAsSuch() {
+    Path file =
+        KeaCsvRows.writeText(
+            directory.resolve("l.csv"),
+            "address,hwaddr,client_id,valid_lifetime,expire,subnet_id,fqdn_fwd,fqdn_rev\n");
+
+    assertThatThrownBy(() -> KeaCsvRows.read(file)).hasMessageContaining("a DHCPv4 lease file");
+  }
+
+  @Test
   void header_duplicateColumn_isRefused() {
     Path file = KeaCsvRows.writeText(directory.resolve("l.csv"), HEADER + ",duid\n");
 
