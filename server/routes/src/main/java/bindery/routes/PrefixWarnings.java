@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /**
  * Tracks the prefixes that have one kind of problem, so that each is logged once, and again if its
@@ -42,13 +43,18 @@ final class PrefixWarnings {
     return prefixes.size();
   }
 
-  /** Returns the first prefixes that were added since the last call, each with its detail. */
+  /**
+   * Returns the first prefixes that were added since the last call. Prefixes with the same detail
+   * share one element, which ends with that detail.
+   */
   List<String> takeUnreported() {
-    List<String> lines =
-        unreported.entrySet().stream()
-            .map(entry -> entry.getKey() + " (" + entry.getValue() + ")")
-            .toList();
+    Map<String, StringJoiner> byDetail = new LinkedHashMap<>();
+    unreported.forEach(
+        (prefix, detail) ->
+            byDetail
+                .computeIfAbsent(detail, text -> new StringJoiner(", ", "", " (" + text + ")"))
+                .add(prefix.toString()));
     unreported.clear();
-    return lines;
+    return byDetail.values().stream().map(StringJoiner::toString).toList();
   }
 }

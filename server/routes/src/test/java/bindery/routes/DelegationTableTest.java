@@ -158,6 +158,14 @@ final class DelegationTableTest {
   }
 
   @Test
+  void prefixes_skippedForOneReason_areReportedWithThatReasonOnce() {
+    round(A, on(A, 1, "3fff::/24"), on(A, 2, "3fff:100::/24"));
+
+    assertThat(table.takeUnreported())
+        .containsExactly("3fff::/24, 3fff:100::/24 (shorter than /32, see --shortest)");
+  }
+
+  @Test
   void route_viaALeasedAddress_endsWithThatAddress() {
     table.onChange(A, direct(1, lease("2001:db8:a::10", 60), lease(P, 7_200)));
     assertThat(relay.routes()).containsExactly(P + " via 2001:db8:a::10 dev eth1");
