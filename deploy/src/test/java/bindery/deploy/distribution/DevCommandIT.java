@@ -6,8 +6,10 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,9 +28,10 @@ final class DevCommandIT {
             "--base-port=" + Ports.freeBase());
     try {
       dev.awaitLog("Stop: Ctrl-C");
-      String suggested = dev.log().replaceFirst("(?s).*Try: bindery ([^\n]*).*", "$1");
+      String suggested = dev.log().replaceFirst("(?s).*Try: ([^\n]*).*", "$1");
 
-      assertThat(program.runSuccessfully(suggested.split(" ")).err())
+      assertThat(suggested).startsWith(program.binDirectory().resolve("bindery") + " status ");
+      assertThat(SystemCommands.output(List.of("sh", "-c", suggested)))
           .doesNotContain("degraded", "Warning");
       assertThat(directory.resolve("n1/log")).content().doesNotContain("requestors_loopback_only");
     } finally {
@@ -48,13 +51,16 @@ final class DevCommandIT {
             "--dir=" + directory,
             "--base-port=" + Ports.freeBase());
     try {
-      dev.awaitLog("n1 ready");
+      dev.awaitLog("Stop: Ctrl-C");
       long pid = Long.parseLong(Files.readString(directory.resolve("n1/pid")).strip());
+      assertThat(dev.log()).contains("n1 ready", "Stop one node: kill " + pid + " (n1)");
 
       assertThat(ProcessHandle.of(pid).orElseThrow().destroy()).isTrue();
 
       assertThat(dev.awaitExit(Cluster.TIMEOUT)).isEqualTo(1);
-      assertThat(dev.log()).contains("n1 (process " + pid + ") exited with code 0");
+      assertThat(dev.log())
+          .contains("n1 (process " + pid + ") exited with code 0")
+          .contains("to restart it: " + program.binDirectory().resolve("bindery") + " node ");
       assertThat(directory.resolve("n1/log")).content().contains("\"formattedMessage\"");
     } finally {
       dev.stop(); // SIGKILL would leave the node running

@@ -190,13 +190,13 @@ final class DevCluster implements AutoCloseable {
   private synchronized void reportExit(int node, Process exited, long logStart) {
     if (!stopping) {
       err.printf(
-          "%s (process %d) exited with code %d; log: %s%n  to restart it: bindery node --config"
-              + " %s%n",
+          "%s (process %d) exited with code %d; log: %s%n  to restart it: %s node --config %s%n",
           layout.name(node),
           exited.pid(),
           exited.exitValue(),
           layout.logFile(node),
-          layout.configFile(node));
+          launcher(),
+          shellWord(layout.configFile(node).toString()));
       LogTail.lastError(layout.logFile(node), logStart)
           .ifPresent(line -> err.printf("  last error: %s%n", line));
       err.flush();
@@ -230,8 +230,24 @@ final class DevCluster implements AutoCloseable {
       servers.append(" --server ").append(layout.api(node));
     }
     err.printf("Console: http://%s/%n", layout.http(1));
-    err.printf("Try: bindery status%s%nStop: Ctrl-C%n", servers);
+    err.printf("Try: %s status%s%n", launcher(), servers);
+    err.printf(
+        "Stop one node: %s%n",
+        IntStream.rangeClosed(1, layout.nodes())
+            .mapToObj(
+                node -> "kill " + processes.get(node - 1).pid() + " (" + layout.name(node) + ")")
+            .collect(Collectors.joining(", ")));
+    err.println("Stop: Ctrl-C");
     err.flush();
+  }
+
+  /** Returns how the user starts this program. The launcher sets it if it is not on the PATH. */
+  private static String launcher() {
+    return shellWord(System.getProperty("bindery.launcher", "bindery"));
+  }
+
+  private static String shellWord(String text) {
+    return text.matches("[\\w./+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
   // A node learns that the others are ready only from their next heartbeats. Until then, the

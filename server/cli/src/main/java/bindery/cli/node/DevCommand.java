@@ -20,6 +20,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Set node options through the environment, such as BINDERY_RAFT_SNAPSHOT_INTERVAL=10s.",
+      "To stop a node: kill $(cat DIR/nI/pid)",
       "To restart a node: bindery node --config DIR/nI/bindery.yaml"
     },
     mixinStandardHelpOptions = true)
