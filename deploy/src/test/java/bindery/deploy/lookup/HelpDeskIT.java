@@ -174,6 +174,7 @@ final class HelpDeskIT {
         .contains(PREFIX, BEN.mac(), BEN.line(), "fe80::1")
         .doesNotContain(ANNA.mac());
     tab.awaitText("#timeline-table", "still held", "released");
+    assertThat(tab.text("#sources .badge")).isEqualTo("fed");
     checkScreens("online");
     if (Boolean.getBoolean("pages.write")) {
       tab.screenshot(Path.of("../docs/console.png"), "#search");

@@ -131,19 +131,20 @@ final class MonitoringIT {
   private static final List<String> TAB_STOPS =
       List.of(
           "A Skip to content",
+          "A Queries",
           "A Nodes",
           "A Sources",
           "A Relays",
-          "A Queries",
           "A Activity",
           "A Events",
           "SELECT Kind of search",
           "INPUT Value to find",
           "BUTTON Search",
+          "INPUT Filter queries",
           "A n1",
           "A n3",
           "INPUT Filter relays",
-          "INPUT Filter queries",
+          "A 0003000102005e1000aa",
           "INPUT Warnings and errors only",
           "OL Log events, newest first",
           "A Health checks",
@@ -171,7 +172,7 @@ final class MonitoringIT {
     // The skip link bypasses the header, and refreshing a table does not move the focus.
     tab.pressEnter();
     assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("main");
-    for (int i = 0; i < 4; i++) {
+    for (int i = 0; i < 5; i++) {
       tab.pressTab(0);
     }
     assertThat(tab.evaluate(FOCUS_SCRIPT)).isEqualTo("A n1 seen");

@@ -6,10 +6,12 @@ import bindery.admin.health.HealthCheck;
 import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
 import bindery.log.v1.Link;
+import bindery.log.v1.Source;
 import bindery.model.HostPort;
 import bindery.model.VisibleText;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
+import bindery.store.model.SourceMode;
 import bindery.store.model.Topology;
 import bindery.store.scan.BindingCensus;
 import bindery.v1.FeederStatus;
@@ -29,8 +31,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Renders the status that the console shows, as JSON. Anyone who reaches the HTTP port can read it,
@@ -84,11 +88,11 @@ public final class StatusPageJson {
     root.put("cluster_state", label(status.getClusterStatus().getState()))
         .put("cluster_state_reason", access.filter(status.getClusterStatus().getReason()));
     putMembers(root, status);
-    putSources(root, status, access);
     Optional<BindingCensus> counted = census.get();
     BindingCensus bindingCensus = counted.orElse(NOT_COUNTED);
     root.put("bindings_counted", counted.isPresent());
     try (StoreView view = replica.store().view()) {
+      putSources(root, status, view, access);
       putBindings(root, view, bindingCensus);
     }
     putAnswers(root, bindingCensus, access);
@@ -188,7 +192,13 @@ public final class StatusPageJson {
     return member.getLearner() ? "learner" : "follower";
   }
 
-  private static void putSources(ObjectNode root, StatusResponse status, AccessDecision access) {
+  private static void putSources(
+      ObjectNode root, StatusResponse status, StoreView view, AccessDecision access) {
+    Set<String> longRunning =
+        view.sources().stream()
+            .filter(SourceMode::isLongRunning)
+            .map(Source::getName)
+            .collect(Collectors.toSet());
     ArrayNode sources = root.putArray("sources");
     for (SourceStatus source : status.getSourcesList()) {
       long last = source.getLastItemMillis();
@@ -202,6 +212,7 @@ public final class StatusPageJson {
               .put("heard_millis", source.hasHeardMillis() ? source.getHeardMillis() : -1)
               .put("silent", source.getSilent())
               .put("fed", source.getFed())
+              .put("long_running", longRunning.contains(source.getName()))
               .put("disconnected", source.getDisconnected());
       if (source.hasLagMillis()) {
         json.put("lag_millis", source.getLagMillis());

@@ -1,9 +1,10 @@
 // Shows the relays and each requestor's last query. Without access to lease data, it shows only the
 // relay-IDs from the node's status.
 
-import { badge, byId, detail, element, identifier, note, table, update, warningNotice } from "./dom.js";
+import { badge, byId, detail, element, identifier, link, note, table, update, warningNotice } from "./dom.js";
 import { dateTime, number, plural } from "./format.js";
 import { lookup } from "./lookup.js";
+import { searchUrl } from "./search-url.js";
 
 const INTERVAL_MILLIS = 30000;
 const TIMEOUT_MILLIS = 600000; // the node may have to scan all bindings
@@ -11,10 +12,21 @@ const ROWS_MAX = 20;
 // An empty answer is complete, but a router that has replaced another gets no routes from it.
 const OUTCOME_TONES = { answered: "good", empty: "neutral" };
 
+let isSearchAllowed = false;
+
+// The search form follows the URL. Its results are further up, so the focus moves there.
+function leasesLink(relay) {
+  if (!isSearchAllowed) return identifier(relay);
+  const anchor = link(searchUrl({ find: relay, by: "relay" }), identifier(relay));
+  anchor.title = "Show the leases of this relay";
+  anchor.addEventListener("click", () => byId("search-title").focus());
+  return anchor;
+}
+
 const RELAY_COLUMNS = [
   {
     title: "Relay",
-    cell: ({ relay_id: id, link_address: address }) => (id ? identifier(id) : ["Link-address ", identifier(address)]),
+    cell: ({ relay_id: id, link_address: address }) => (id ? leasesLink(id) : ["Link-address ", leasesLink(address)]),
   },
   { title: "Bindings", isNumeric: true, cell: (relay) => number(relay.bindings) },
 ];
@@ -96,7 +108,8 @@ function relayDataNote({ bindings_counted: isCounted, leases_without_relay_data:
 
 export function showRelays(status) {
   update(byId("relay-data"), relayDataNote(status));
-  if (!status.search.allowed) {
+  isSearchAllowed = status.search.allowed;
+  if (!isSearchAllowed) {
     showCensus(status, "Hidden while search is off, because queries can name clients.");
     nextRefresh = 0;
   } else if (!document.hidden && performance.now() >= nextRefresh) {

@@ -7,7 +7,11 @@ export function readUrl() {
   return Object.fromEntries(["find", "by", "history", "from", "to"].map((name) => [name, fields.get(name) ?? ""]));
 }
 
-export function writeUrl(fields) {
+export function searchUrl(fields) {
   const present = Object.entries(fields).filter(([, value]) => value !== "");
-  history.replaceState(null, "", `#${new URLSearchParams(present).toString().replaceAll("%3A", ":")}`);
+  return `#${new URLSearchParams(present).toString().replaceAll("%3A", ":")}`;
+}
+
+export function writeUrl(fields) {
+  history.replaceState(null, "", searchUrl(fields));
 }

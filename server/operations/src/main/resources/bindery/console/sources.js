@@ -7,13 +7,18 @@ import { ago, duration, number, plural } from "./format.js";
 export const areSourcesKnown = (status) =>
   !status.checks.some((check) => ["quorum", "read-barrier"].includes(check.name) && check.verdict === "failed");
 
+// True if only one-time imports have fed the source, and none is running.
+const isImport = (source) =>
+  !source.long_running && !source.feeders.some((feeder) => feeder.address || feeder.last_address);
+
 // Returns the tone and the name of the most important state.
 function mainState(source) {
   if (source.disconnected) return ["bad", "disconnected"];
   if (source.silent) return ["bad", "silent"];
   if (source.warnings.includes("behind")) return ["bad", "behind"];
   if (source.sync) return ["accent", source.fed ? "resync" : "first sync"];
-  return source.fed ? ["good", "fed"] : ["warn", "not fully fed"];
+  if (!source.fed) return ["warn", "not fully fed"];
+  return isImport(source) ? ["neutral", "imported"] : ["good", "fed"];
 }
 
 function syncProgress(sync) {
@@ -34,6 +39,7 @@ function state(source) {
   return [
     badge(tone, name),
     ...source.warnings.filter((warning) => warning !== name).flatMap((warning) => [" ", badge("warn", warning)]),
+    name === "imported" ? detail("No feeder is running.") : "",
     ...(source.sync ? syncProgress(source.sync) : []),
   ];
 }
