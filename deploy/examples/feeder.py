@@ -173,7 +173,7 @@ class Feeder:
 def main() -> int:
     parser = argparse.ArgumentParser(description="Sends a DHCPv6 server's lease events, one JSON object per line, to Bindery.")
     option = parser.add_argument
-    option("--node", action="append", required=True, metavar="HOST:PORT", help="API address of a node; repeat for failover")
+    option("--node", action="append", required=True, metavar="HOST:PORT", help="API address of a node, such as 127.0.0.1:15472 for bindery dev; repeat for failover")
     option("--source", required=True, help="name of the DHCPv6 server, or of the HA pair that shares its leases")
     option("--feeder", default="example", help="name of this feeder, unique within the source")
     option("--state", type=Path, required=True, help="file in which the feeder saves its epoch and input position")
@@ -202,6 +202,9 @@ def main() -> int:
     except Ended as ended:
         say(f"exiting: {ended}")
         return 5
+    except KeyboardInterrupt:
+        say("interrupted")  # the next start resumes from the state file, as after a crash
+        return 130
 
 
 if __name__ == "__main__":

@@ -12,13 +12,14 @@ import java.util.stream.Stream;
 /**
  * Rewrites the Markdown documentation for the installed package, which has no source tree. It drops
  * the text between {@code <!-- sources -->} and {@code <!-- /sources -->}, and adjusts links to the
- * package's layout. It copies the screenshot and the OpenAPI file.
+ * package's layout. It copies the screenshots and the OpenAPI file.
  */
 final class MarkdownPackager {
   /** The directory of the pages that only concern the source code. */
   private static final Path INTERNALS = Path.of("docs", "internals");
 
-  private static final List<String> COPIED = List.of("docs/console.png", "docs/api/openapi.yaml");
+  private static final List<String> COPIED =
+      List.of("docs/console.png", "docs/console-failover.png", "docs/api/openapi.yaml");
 
   private static final Pattern SOURCES =
       Pattern.compile("<!-- sources -->\n.*?<!-- /sources -->\n\n?", Pattern.DOTALL);
