@@ -504,6 +504,8 @@ final class DhcpServerFilesIT {
     assertThat(found.exitCode()).isZero();
     assertThat(failed.err()).contains("QueryFailedException");
     assertThat(failed.exitCode()).isEqualTo(1);
+    assertThat(execute("sh", "-c", command.substring(0, command.indexOf("n1:547"))).err())
+        .startsWith("Usage: LinkLeases");
 
     CommandResult withMaven = runExampleWithMaven();
     assertThat(withMaven.out()).as(withMaven.err()).contains(found.out());
