@@ -146,6 +146,9 @@ final class KernelRouteSync {
       reinstalled += submitted.get() - refused.size();
       List<Refusal> failed = refused.stream().filter(refusal -> !refusal.isDuplicate()).toList();
       failed.forEach(refusal -> plan.markCheckRefused(refusal.prefix()));
+      if (!failed.isEmpty()) {
+        schedule.requestListingIfDoubted(RETRY_NANOS);
+      }
       scheduleRetry(failed);
     } while (submitted.get() > 0);
     plan.countReinstalled(reinstalled);

@@ -643,6 +643,16 @@ public final class RoutePlan {
     }
   }
 
+  /** Returns whether a refused check has left it unknown if the kernel has a route. */
+  synchronized boolean hasDoubtedRoutes() {
+    for (int row = table.next(-1); row >= 0; row = table.next(row)) {
+      if (table.hasFlag(row, INSTALLED) && table.hasFlag(row, DOUBTED)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns the first prefixes that have a conflicting foreign route, each with its next hop. */
   synchronized List<String> conflicts() {
     return foreign.describeConflicts();

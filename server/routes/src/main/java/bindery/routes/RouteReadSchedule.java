@@ -60,6 +60,8 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
 
   @GuardedBy("this") private long listingDueNanos;
 
+  @GuardedBy("this") private long doubtDueNanos = NEVER;
+
   @GuardedBy("this") private long listingStartNanos;
 
   @GuardedBy("this") private long listingPauseEndNanos;
@@ -151,7 +153,22 @@ final class RouteReadSchedule implements RouteMonitor.Listener {
     listingDueNanos = Math.min(listingDueNanos, nanos.getAsLong() + delayNanos);
   }
 
+  /**
+   * Requests a listing after a refused check, because only a listing shows whether the kernel still
+   * has the routes. It is omitted if a retry succeeds first, as after a short outage of a port. The
+   * listing ends the doubt either way, so a port that stays down causes only one.
+   */
+  synchronized void requestListingIfDoubted(long delayNanos) {
+    doubtDueNanos = Math.min(doubtDueNanos, nanos.getAsLong() + delayNanos);
+  }
+
   synchronized boolean isListingDue() {
+    if (nanos.getAsLong() >= doubtDueNanos) {
+      doubtDueNanos = NEVER;
+      if (plan.hasDoubtedRoutes()) {
+        requestListing(0);
+      }
+    }
     return nanos.getAsLong() >= Math.max(listingDueNanos, listingPauseEndNanos);
   }
 

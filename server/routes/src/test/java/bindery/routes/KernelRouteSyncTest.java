@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.model.DhcpTime;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.RouteChange;
@@ -311,6 +312,7 @@ final class KernelRouteSyncTest {
   @Test
   void check_refused_countsAsFailingUntilARetryHasSucceeded() throws IOException {
     refuseCheck();
+    kernel.clear();
     assertThat(plan.stats().routes()).isZero();
 
     // A scrape during a retry must not restart the timer of an alert.
@@ -325,6 +327,41 @@ final class KernelRouteSyncTest {
     syncAfter(10);
     assertThat(plan.stats().routes()).isOne();
     assertThat(plan.stats().failing()).isZero();
+  }
+
+  @Test
+  void check_refusedForARouteThatTheKernelHas_countsItAgainAfterOneListing() throws IOException {
+    plan.put(route(ONE), DhcpTime.INFINITY); // The fake kernel does not count lifetimes down.
+    kernelSync.sync();
+    kernel.nextHopError = route -> "No route to host";
+    schedule.onInterfaceChange("eth1", true);
+    for (int second = 0; second < 600; second++) {
+      syncAfter(1);
+    }
+
+    assertThat(plan.stats().routes()).isOne();
+    assertThat(plan.stats().failing()).isZero();
+    assertThat(kernel.ownReadCount).isOne();
+  }
+
+  @Test
+  void port_thatStaysDown_causesOneListing() throws IOException {
+    installOne();
+    kernel.nextHopError = route -> "Nexthop device is not up.";
+    kernel.clear("eth1");
+    for (int second = 0; second < 600; second++) {
+      schedule.onInterfaceChange("eth1", true);
+      syncAfter(1);
+      assertThat(plan.stats().routes()).isZero();
+      assertThat(plan.stats().failing()).isOne();
+    }
+    assertThat(kernel.ownReadCount).isOne();
+
+    kernel.nextHopError = route -> "";
+    schedule.onInterfaceChange("eth1", false);
+    syncAfter(1);
+    assertHasOnlyOne();
+    assertThat(plan.stats().routes()).isOne();
   }
 
   @Test
