@@ -20,7 +20,8 @@ import java.util.Set;
  *
  * <p>When the client's own port goes down, another one looks like the only choice. So that port
  * gets the route only after a later exchange of the client, or when all other candidates have left
- * the link. A port has left if it is deleted, or if it is up without an address on the link.
+ * the link. A port has left if it is deleted, or if it is up, has a carrier, and has no address on
+ * the link.
  */
 final class AmbiguousPorts {
   // Servers report an exchange's age in whole seconds, from the time of the answer.
@@ -36,7 +37,7 @@ final class AmbiguousPorts {
     }
 
     boolean isDown(InterfaceSnapshot host) {
-      return host.findByName(port).filter(found -> !found.isUp()).isPresent();
+      return host.findByName(port).filter(host::isDown).isPresent();
     }
   }
 

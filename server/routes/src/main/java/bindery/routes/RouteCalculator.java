@@ -117,7 +117,7 @@ public final class RouteCalculator {
 
   private static List<HostInterface> devicesIfAny() {
     try {
-      return IpInterfaceReader.read(IpCommand.DEFAULT);
+      return IpInterfaceReader.read(IpCommand.DEFAULT).devices();
     } catch (IOException e) {
       return List.of(); // A host without iproute2 can only be writing routes for another host.
     }

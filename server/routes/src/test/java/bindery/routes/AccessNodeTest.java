@@ -8,6 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Ipv6Address;
 import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceListing;
+import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Route;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
@@ -131,6 +133,27 @@ final class AccessNodeTest {
         .asString()
         .contains("the client may be on eth1, which is down");
     assertThat(routesWith(ETH1)).containsExactly("3fff::/56 via fe80::1 dev eth1");
+  }
+
+  private List<String> routesWithoutCarrierOn(String name, HostInterface... ports) {
+    relay.host =
+        new InterfaceSnapshot(
+            new InterfaceListing(List.of(ports), Set.of(name)), relay.host, relay.now);
+    relay.table.recompute();
+    return relay.routes();
+  }
+
+  @Test
+  void earlierPort_thatLosesItsAddressWithItsCarrier_hasLeftOnlyWhenTheCarrierReturns() {
+    HostInterface second = port("second", 3, "2001:db8:a::2/64");
+    HostInterface bare = port("eth1", 1);
+    relay.table.onAnswer(A, CLIENT, false);
+    assertThat(routesWith(ETH1, second)).isEmpty();
+
+    assertThat(routesWithoutCarrierOn("eth1", bare, second)).isEmpty();
+    assertThat(routesWithoutCarrierOn("eth1", bare, second, ETH2)).isEmpty();
+    assertThat(routesWithoutCarrierOn("eth2", bare, second, ETH2))
+        .containsExactly("3fff::/56 via fe80::1 dev second");
   }
 
   @Test

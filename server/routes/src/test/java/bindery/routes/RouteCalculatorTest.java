@@ -12,6 +12,7 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.routes.kernel.HostInterface;
+import bindery.routes.kernel.InterfaceListing;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Route;
 import bindery.wire.ClientData;
@@ -19,6 +20,7 @@ import bindery.wire.MessageBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -94,7 +96,7 @@ final class RouteCalculatorTest {
 
   @Test
   void lastInterfaceWithASharedAddress_doesNotGetTheRoutesOfTheOthers() {
-    host = new InterfaceSnapshot(List.of(UP, TWO), host, 0);
+    host = new InterfaceSnapshot(new InterfaceListing(List.of(UP, TWO), Set.of()), host, 0);
     assertThat(withId(LINK, index(11))).contains("matches no interface");
     assertThat(withId(LINK, index(12))).isEqualTo("via fe80::1 dev port2");
 
@@ -112,7 +114,7 @@ final class RouteCalculatorTest {
     assertThat(withId(LINK, name("ppp0"))).isEqualTo("via fe80::1 dev ppp0");
 
     HostInterface next = device("ppp0", 12, HostInterface.Kind.PPP, Route.MAIN_TABLE, LINK + "/64");
-    host = new InterfaceSnapshot(List.of(UP, next), host, 600);
+    host = new InterfaceSnapshot(new InterfaceListing(List.of(UP, next), Set.of()), host, 600);
     assertThat(withId(LINK, name("ppp0"))).contains("earlier PPP session");
     now = 601;
     assertThat(withId(LINK, name("ppp0"))).isEqualTo("via fe80::1 dev ppp0");

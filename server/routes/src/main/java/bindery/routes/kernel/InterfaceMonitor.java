@@ -29,7 +29,7 @@ public final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
     T read() throws IOException;
   }
 
-  private final Reader<List<HostInterface>> devices;
+  private final Reader<InterfaceListing> devices;
   private final Reader<Integer> fingerprint;
   private final LongSupplier nanos;
 
@@ -48,7 +48,7 @@ public final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
    * @param nanos a monotonic clock
    */
   InterfaceMonitor(
-      Reader<List<HostInterface>> devices, Reader<Integer> fingerprint, LongSupplier nanos) {
+      Reader<InterfaceListing> devices, Reader<Integer> fingerprint, LongSupplier nanos) {
     this.devices = devices;
     this.fingerprint = fingerprint;
     this.nanos = nanos;
@@ -82,14 +82,14 @@ public final class InterfaceMonitor implements Supplier<InterfaceSnapshot> {
       confirmedNanos = now;
       return false;
     }
-    List<HostInterface> listed = devices.read();
-    boolean isChanged = !listed.equals(current.devices());
+    InterfaceListing listed = devices.read();
+    boolean isChanged = !current.isCurrent(listed);
     if (isChanged) {
       current =
           isListed
               ? new InterfaceSnapshot(
                   listed, current, TimeUnit.NANOSECONDS.toSeconds(confirmedNanos))
-              : new InterfaceSnapshot(listed);
+              : new InterfaceSnapshot(listed.devices());
     }
     isListed = true;
     listedFingerprint = currentFingerprint;

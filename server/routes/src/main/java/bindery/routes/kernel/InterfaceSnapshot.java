@@ -30,6 +30,10 @@ public final class InterfaceSnapshot {
   private final Set<Ipv6Address> shared = new HashSet<>();
   private final Map<Integer, Long> createdAfter = new HashMap<>();
 
+  // The interfaces that changed while they had no carrier, and still have none. Other carriers are
+  // not tracked, so that a flapping port does not cause all routes to be calculated again.
+  private final Set<String> awaitingCarrier = new HashSet<>();
+
   public InterfaceSnapshot(List<HostInterface> devices) {
     this.devices = List.copyOf(devices);
     for (HostInterface device : devices) {
@@ -57,14 +61,35 @@ public final class InterfaceSnapshot {
    *
    * @param second when the previous snapshot was last known to be current
    */
-  public InterfaceSnapshot(List<HostInterface> devices, InterfaceSnapshot previous, long second) {
-    this(devices);
+  public InterfaceSnapshot(InterfaceListing listing, InterfaceSnapshot previous, long second) {
+    this(listing.devices());
     previous.shared.stream().filter(owners::containsKey).forEach(shared::add);
     for (HostInterface device : devices) {
       createdAfter.put(
           device.index(),
           previous.byIndex.containsKey(device.index()) ? previous.createdAfter(device) : second);
+      String name = device.name();
+      if (listing.withoutCarrier().contains(name)
+          && (previous.awaitingCarrier.contains(name)
+              || !device.equals(previous.byName.get(name)))) {
+        awaitingCarrier.add(name);
+      }
     }
+  }
+
+  /** Returns whether a later listing has no change that can affect a route. */
+  boolean isCurrent(InterfaceListing listing) {
+    return listing.devices().equals(devices)
+        && listing.withoutCarrier().containsAll(awaitingCarrier);
+  }
+
+  /**
+   * Returns whether an interface may lack addresses only because it is down: it is administratively
+   * down, or has had no carrier since its last change. Network managers remove the addresses of a
+   * port that loses its carrier.
+   */
+  public boolean isDown(HostInterface device) {
+    return !device.isUp() || awaitingCarrier.contains(device.name());
   }
 
   public List<HostInterface> devices() {

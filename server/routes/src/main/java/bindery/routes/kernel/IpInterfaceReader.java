@@ -9,20 +9,26 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** Reads network interfaces from {@code ip}. Java's own API knows neither VRFs nor PPP. */
 public final class IpInterfaceReader {
 
   private IpInterfaceReader() {}
 
-  public static List<HostInterface> read(IpCommand ip) throws IOException {
+  public static InterfaceListing read(IpCommand ip) throws IOException {
     List<Link> links = new ArrayList<>();
     ip.list("interfaces", in -> parse(in, links), "-j", "-d", "address", "show");
     Map<String, Long> vrfs = new HashMap<>();
     links.stream()
         .filter(link -> link.kind.equals("vrf"))
         .forEach(link -> vrfs.put(link.name, link.table));
-    return links.stream().map(link -> link.device(vrfs)).toList();
+    return new InterfaceListing(
+        links.stream().map(link -> link.device(vrfs)).toList(),
+        links.stream()
+            .filter(link -> link.lacksCarrier)
+            .map(link -> link.name)
+            .collect(Collectors.toSet()));
   }
 
   private static void parse(InputStream in, List<Link> links) throws IOException {
@@ -49,6 +55,7 @@ public final class IpInterfaceReader {
     private int index;
     private long table;
     private boolean isUp;
+    private boolean lacksCarrier;
     private boolean isNoArp;
     private Ipv6Address peer = Ipv6Address.UNSPECIFIED;
 
@@ -66,6 +73,7 @@ public final class IpInterfaceReader {
           case "flags" -> {
             while (json.nextToken() == JsonToken.VALUE_STRING) {
               isUp |= json.getText().equals("UP");
+              lacksCarrier |= json.getText().equals("NO-CARRIER");
               isNoArp |= json.getText().equals("NOARP");
             }
           }

@@ -8,6 +8,7 @@ import bindery.routes.RouteSamples;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -64,7 +65,9 @@ final class InterfaceSnapshotTest {
   void interfaces_areListedWhenAddressesChangeAndEveryTenSeconds() throws IOException {
     InterfaceMonitor monitor =
         new InterfaceMonitor(
-            () -> listings++ == 0 ? List.of() : HOST.devices(), () -> fingerprint, () -> nanos);
+            () -> new InterfaceListing(listings++ == 0 ? List.of() : HOST.devices(), Set.of()),
+            () -> fingerprint,
+            () -> nanos);
     assertThat(monitor.refresh()).isFalse();
     nanos = TimeUnit.SECONDS.toNanos(5);
     assertThat(monitor.refresh()).isFalse();
@@ -100,7 +103,7 @@ final class InterfaceSnapshotTest {
             "linkinfo":{"info_kind":"vlan","info_data":{"id":7,"flags":["REORDER_HDR"]}}}]'
         """;
 
-    assertThat(IpInterfaceReader.read(new IpCommand(List.of("sh", "-c", script, "ip"))))
+    assertThat(IpInterfaceReader.read(new IpCommand(List.of("sh", "-c", script, "ip"))).devices())
         .containsExactly(
             RouteSamples.device("cust", 2, HostInterface.Kind.LOOPBACK, 10),
             RouteSamples.device("ppp0", 3, HostInterface.Kind.PPP, 10, "2001:db8::1/64"),
@@ -114,7 +117,7 @@ final class InterfaceSnapshotTest {
   @Test
   @Tag("root") // runs the ip command
   void interfaces_ofThisHost_canBeRead() throws IOException {
-    assertThat(IpInterfaceReader.read(IpCommand.DEFAULT))
+    assertThat(IpInterfaceReader.read(IpCommand.DEFAULT).devices())
         .anyMatch(device -> device.name().equals("lo") && !device.canRoute());
   }
 
@@ -129,12 +132,47 @@ final class InterfaceSnapshotTest {
     InterfaceSnapshot host =
         new InterfaceSnapshot(
             IpInterfaceReader.read(
-                new IpCommand(List.of("sh", "-c", "echo '" + listing + "'", "ip"))));
+                    new IpCommand(List.of("sh", "-c", "echo '" + listing + "'", "ip")))
+                .devices());
 
     assertThat(host.findByPeer(Ipv6Address.parse("fe80::2")).map(HostInterface::name))
         .hasValue("ppp0");
     assertThat(host.devices())
         .extracting(HostInterface::kind)
         .containsExactly(HostInterface.Kind.PPP, HostInterface.Kind.TUNNEL);
+  }
+
+  private String flags = "";
+  private String addresses = "";
+
+  private boolean refreshWith(InterfaceMonitor monitor, boolean hasCarrier, boolean hasAddress)
+      throws IOException {
+    flags = hasCarrier ? "LOWER_UP" : "NO-CARRIER";
+    addresses =
+        hasAddress ? "{\"family\":\"inet6\",\"local\":\"2001:db8::1\",\"prefixlen\":64}" : "";
+    nanos += TimeUnit.SECONDS.toNanos(10);
+    return monitor.refresh();
+  }
+
+  private InterfaceListing listPort() throws IOException {
+    String script =
+        """
+        echo '[{"ifindex":2,"ifname":"eth1","flags":["UP","%s"],"addr_info":[%s]}]'
+        """
+            .formatted(flags, addresses);
+    return IpInterfaceReader.read(new IpCommand(List.of("sh", "-c", script, "ip")));
+  }
+
+  @Test
+  void carrier_isAChangeOnlyForAPortThatChangedWithoutIt() throws IOException {
+    InterfaceMonitor monitor = new InterfaceMonitor(this::listPort, () -> 0, () -> nanos);
+    assertThat(refreshWith(monitor, /* hasCarrier= */ true, /* hasAddress= */ true)).isTrue();
+    assertThat(refreshWith(monitor, /* hasCarrier= */ false, /* hasAddress= */ true)).isFalse();
+    assertThat(refreshWith(monitor, /* hasCarrier= */ true, /* hasAddress= */ true)).isFalse();
+
+    assertThat(refreshWith(monitor, /* hasCarrier= */ false, /* hasAddress= */ false)).isTrue();
+    assertThat(refreshWith(monitor, /* hasCarrier= */ false, /* hasAddress= */ false)).isFalse();
+    assertThat(refreshWith(monitor, /* hasCarrier= */ true, /* hasAddress= */ false)).isTrue();
+    assertThat(refreshWith(monitor, /* hasCarrier= */ false, /* hasAddress= */ false)).isFalse();
   }
 }
