@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  * while the next hop answers only on another port that is on the link-address.
  *
  * <p>A port that the Interface-ID names always keeps the route, because a relay may borrow its
- * link-address. An answer on the port of the link-address then only raises a {@link #doubt}.
+ * link-address. An answer on the port of the link-address then only raises a {@link #doubt}, and
+ * none if the next hop also answers on the named port.
  */
 final class PortCheck {
   /** The choice for a prefix that waits for its first probe, which is no reason for a warning. */
@@ -116,7 +117,9 @@ final class PortCheck {
 
   /** Returns why the identified port may be wrong although it has the route; usually empty. */
   Optional<String> doubt() {
-    return answersOnOther != null && choosesIdentified()
+    return answersOnOther != null
+            && choosesIdentified()
+            && !(evidence.isName() && answersOnIdentified)
         ? Optional.of(describeAnswer(answersOnOther))
         : Optional.empty();
   }

@@ -261,8 +261,8 @@ final class PortChecksTest {
   }
 
   @ParameterizedTest(name = "answers on {0}")
-  @CsvSource({"own, true", "own near1, true", "near1, false", "-, false", "uplink twin1, false"})
-  void name_thatContradictsTheLinkAddress_keepsTheRoute_andWarnsIfTheLinksPortAnswers(
+  @CsvSource({"own, true", "own near1, false", "near1, false", "-, false", "uplink twin1, false"})
+  void name_thatContradictsTheLinkAddress_keepsTheRoute_andWarnsIfOnlyTheLinksPortAnswers(
       String answering, boolean warns) {
     grant(1, "a::1", RouteSamples.name("near1"), "fe80::1");
     assertThat(relay.routes()).containsExactly(ROUTE + "near1");
