@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  */
 final class LastHopReport {
   private static final int LONGER_ROUTES_SHOWN = 3;
+  private static final int PING_HEADER_BYTES = 48; // IPv6 and ICMPv6
   private static final Pattern SHELL_WORD = Pattern.compile("[\\w.:%@/-]+");
 
   private final Forwarding kernel;
@@ -89,7 +90,13 @@ final class LastHopReport {
     }
     return new Finding(
         text,
-        "Unless another warning gives the cause, run ip -6 rule. The rules must lead to "
+        uplink
+                .map(name -> name + " is only a guess for the uplink. ")
+                .orElse("The uplink is unknown. ")
+            + "Check the real one with: ip -6 route get "
+            + address
+            + " from REMOTE_ADDRESS iif UPLINK\n      "
+            + "Unless another warning gives the cause, run ip -6 rule. The rules must lead to "
             + (route.table() == Route.MAIN_TABLE ? "the main table" : "table " + route.table())
             + " first.");
   }
@@ -160,6 +167,11 @@ final class LastHopReport {
     out.println("If the customer is still offline, check what this command cannot judge:");
     out.println("   the firewall:              nft list ruleset; ip6tables-save");
     out.println("   the line:                  ping -c 3 " + quote(nextHop));
+    out.println(
+        "   the MTU:                   ping -c 3 -M do -s "
+            + fullPingSize(port)
+            + " "
+            + quote(nextHop));
     out.println("   whether packets arrive:    tcpdump -n -i any net " + route.prefix());
     out.println(
         "   the route for its replies: ip -6 route get REMOTE_ADDRESS from "
@@ -167,7 +179,17 @@ final class LastHopReport {
             + " iif "
             + quote(port.name()));
     out.println("If no packet arrives, check that this router announces the prefix.");
+    out.println(
+        "If packets leave and no reply returns, check the default route and the firewall of the customer's router.");
     out.flush();
+  }
+
+  private String fullPingSize(HostInterface port) {
+    try {
+      return String.valueOf(kernel.mtu(port.name()) - PING_HEADER_BYTES);
+    } catch (IOException e) {
+      return "MTU_MINUS_" + PING_HEADER_BYTES;
+    }
   }
 
   private static String quote(String word) {

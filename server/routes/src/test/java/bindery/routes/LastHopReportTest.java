@@ -34,6 +34,7 @@ final class LastHopReportTest {
           RouteSamples.session("ppp0", 6, "fe80::1"),
           RouteSamples.device("red1", 7, HostInterface.Kind.PORT, 10, "2001:db8:d::1/64"));
   private boolean isIpBroken;
+  private boolean isDropped;
 
   /** A kernel that delivers every packet by the wanted route. */
   private final class WorkingKernel implements Forwarding {
@@ -53,12 +54,20 @@ final class LastHopReportTest {
       if (isIpBroken) {
         throw new IOException("broken");
       }
-      return new Match(wanted);
+      return isDropped ? new Dropped("Network is unreachable") : new Match(wanted);
     }
 
     @Override
     public boolean hasCarrier(String device) {
       return true;
+    }
+
+    @Override
+    public int mtu(String device) throws IOException {
+      if (isIpBroken) {
+        throw new IOException("broken");
+      }
+      return 1_492;
     }
 
     @Override
@@ -146,5 +155,25 @@ final class LastHopReportTest {
   @Test
   void commands_quoteThePortForTheShell() throws InterruptedException {
     assertThat(report("3fff::/56 via fe80::1 dev a'b")).contains("ping -c 3 'fe80::1%a'\\''b'");
+  }
+
+  @Test
+  void warning_aboutAPacket_saysThatTheUplinkIsAGuess() throws InterruptedException {
+    isDropped = true;
+
+    assertThat(report(WANTED))
+        .containsSubsequence(
+            "WARNING: the kernel drops a packet from core",
+            "core is only a guess",
+            "ip -6 route get 3fff::1 from REMOTE_ADDRESS iif UPLINK");
+  }
+
+  @Test
+  void hints_coverTheMtuAndTheCustomersRouter() throws InterruptedException {
+    assertThat(report(WANTED))
+        .contains("ping -c 3 -M do -s 1444 fe80::1%eth1", "firewall of the customer's router");
+
+    isIpBroken = true;
+    assertThat(report(WANTED)).contains("ping -c 3 -M do -s MTU_MINUS_48 fe80::1%eth1");
   }
 }

@@ -22,7 +22,7 @@ public interface Forwarding {
   boolean isEnabled(Optional<String> input) throws IOException;
 
   /**
-   * Looks up an address through the routing rules and tables.
+   * Looks up an address through the routing rules and tables, for a packet with a global source.
    *
    * @param input the interface on which the packet arrives; empty for a packet from this host
    */
@@ -30,11 +30,18 @@ public interface Forwarding {
 
   boolean hasCarrier(String device) throws IOException;
 
+  /** Returns the MTU of an interface, in bytes. */
+  int mtu(String device) throws IOException;
+
   /**
    * Returns whether the kernel has a fixed link-layer address for a neighbor, and never asks it.
    */
   boolean isStatic(Neighbor neighbor) throws IOException;
 
-  /** Returns whether a neighbor answers neighbor discovery. Blocks for about a second. */
+  /**
+   * Returns whether a neighbor answers neighbor discovery. Blocks for about a second.
+   *
+   * @throws IOException also if the probe cannot be sent although the port has a carrier
+   */
   boolean answers(Neighbor neighbor) throws IOException, InterruptedException;
 }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.SocketException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -26,6 +27,10 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
 
   // ip exits with this code if the kernel returns an error, and with others for its own errors.
   private static final int KERNEL_ERROR = 2;
+
+  // The source of a lookup, which sends no packet. It is global, so rules such as "from 2000::/3"
+  // apply, and it is unassigned, so rules for a particular network do not.
+  private static final String REMOTE_SOURCE = "2000::1";
 
   // An interface's own "forwarding" does not decide this. Recent kernels have "force_forwarding".
   @Override
@@ -51,6 +56,7 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
     List<String> arguments =
         new ArrayList<>(
             List.of("-N", "-j", "-6", "route", "get", "fibmatch", destination.toString()));
+    arguments.addAll(List.of("from", REMOTE_SOURCE));
     input.ifPresent(name -> arguments.addAll(List.of("iif", name)));
     Process process = ip.start(arguments.toArray(String[]::new));
     CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
@@ -93,12 +99,40 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
   }
 
   @Override
+  public int mtu(String device) throws IOException {
+    List<Integer> found = new ArrayList<>();
+    ip.list("interface", in -> readMtu(in, found), "-j", "link", "show", "dev", device);
+    if (found.isEmpty()) {
+      throw new IOException("ip link show printed no MTU for " + device);
+    }
+    return found.get(0);
+  }
+
+  private static void readMtu(InputStream in, List<Integer> found) throws IOException {
+    try (JsonParser json = IpCommand.jsonParser(in)) {
+      while (json.nextToken() != null) {
+        if (json.currentToken() == JsonToken.VALUE_NUMBER_INT && "mtu".equals(json.currentName())) {
+          found.add(json.getIntValue());
+        }
+      }
+    }
+  }
+
+  @Override
   public boolean isStatic(Neighbor neighbor) throws IOException {
     return new NeighborProbe(ip).isStatic(neighbor);
   }
 
   @Override
   public boolean answers(Neighbor neighbor) throws IOException, InterruptedException {
-    return !new NeighborProbe(ip).probe(Set.of(neighbor)).isEmpty();
+    List<SocketException> unsent = new ArrayList<>();
+    boolean hasAnswered = !new NeighborProbe(ip).probe(Set.of(neighbor), unsent::add).isEmpty();
+    if (!hasAnswered && !unsent.isEmpty() && hasCarrier(neighbor.port().name())) {
+      throw new IOException(
+          "cannot send the probe to UDP port %d (%s); a firewall may block it"
+              .formatted(NeighborProbe.DISCARD_PORT, unsent.get(0).getMessage()),
+          unsent.get(0));
+    }
+    return hasAnswered;
   }
 }

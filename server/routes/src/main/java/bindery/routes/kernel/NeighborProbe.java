@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,7 +45,7 @@ public record NeighborProbe(IpCommand ip) {
   // Longer than the round trip of a satellite link. It also limits the rate of probes.
   private static final long WAIT_MILLIS = 800;
   private static final int CHANGE_ATTEMPTS = 3;
-  private static final int DISCARD_PORT = 9;
+  static final int DISCARD_PORT = 9;
   private static final Pattern TABLE_USAGE =
       Pattern.compile("(?s)thresh3 (\\d+).*? entries (\\d+)");
   private static final int TABLE_HEADER_BYTES = 1_024;
@@ -76,13 +77,23 @@ public record NeighborProbe(IpCommand ip) {
 
   /** Probes the neighbors, and returns those that answer. Blocks for about a second. */
   public Set<Neighbor> probe(Set<Neighbor> neighbors) throws IOException, InterruptedException {
+    return probe(neighbors, failure -> {});
+  }
+
+  /**
+   * Probes the neighbors, and returns those that answer.
+   *
+   * @param onUnsent receives the error of each datagram that the kernel refuses to send
+   */
+  Set<Neighbor> probe(Set<Neighbor> neighbors, Consumer<SocketException> onUnsent)
+      throws IOException, InterruptedException {
     Map<Neighbor, String> before = readStates(neighbors);
     // An old entry may belong to a client that has left, and the kernel would trust it for 5 s.
     change("neighbor change %s nud probe", before, UNVERIFIED::contains);
     try {
       for (Neighbor neighbor : neighbors) {
         if (isSilent(before, neighbor)) {
-          solicit(neighbor);
+          solicit(neighbor, onUnsent);
         }
       }
       TimeUnit.MILLISECONDS.sleep(WAIT_MILLIS);
@@ -105,13 +116,15 @@ public record NeighborProbe(IpCommand ip) {
   }
 
   // Datagrams that wait for silent neighbors would fill the buffer of a shared socket.
-  private static void solicit(Neighbor neighbor) throws IOException {
+  private static void solicit(Neighbor neighbor, Consumer<SocketException> onUnsent)
+      throws IOException {
     Inet6Address address =
         Inet6Address.getByAddress(null, neighbor.address().toArray(), neighbor.port().index());
     try (DatagramChannel channel = DatagramChannel.open()) {
       channel.send(ByteBuffer.allocate(0), new InetSocketAddress(address, DISCARD_PORT));
     } catch (SocketException e) {
-      // The neighbor is silent: its port has no carrier or no IPv6, or a firewall blocks it.
+      // The port has no carrier or no IPv6, or a firewall blocks the datagram.
+      onUnsent.accept(e);
     }
   }
 
