@@ -151,7 +151,7 @@ public final class FeederNameGuard {
 
   /**
    * Notes the feeder's current findings, and returns whether it may report them. A guest may not,
-   * so its checks of the name tell the nodes whether its silence shows an idle server.
+   * so its checks of the name report to the nodes whether its silence shows an idle server.
    */
   public synchronized boolean admitFindings(List<Finding> findings) {
     missesLeases = findings.stream().anyMatch(Finding::getHidesLeases);
