@@ -71,7 +71,7 @@ abstract class SampleAnswerChecks {
   @Test
   void readme_importCommands_showsActualOutput() throws IOException {
     Matcher documented =
-        Pattern.compile("The first reports `([^`]+)`, the second `([^`]+)`")
+        Pattern.compile("The first command reports `([^`]+)`, the second `([^`]+)`")
             .matcher(Files.readString(Path.of("..", "README.md")));
     assertThat(documented.find()).isTrue();
     assertThat(importOutput).contains(documented.group(1), documented.group(2));
