@@ -215,7 +215,9 @@ final class DhcrelayRun {
 
   private boolean isWithheld(String lease, RestartableProcess service) throws Exception {
     return relay.router().routes().stream().noneMatch(route -> route.startsWith(lease + " "))
-        && Pattern.compile(lease + "(/128)? \\([^)]*-l port#INDEX").matcher(service.log()).find();
+        && Pattern.compile(lease + "(/128)?(, [0-9a-f:/]+)* \\([^)]*-l port#INDEX")
+            .matcher(service.log())
+            .find();
   }
 
   // Only the holder has this address, so an echo reply shows that the packet took the right port.
