@@ -87,7 +87,7 @@ final class KeaChecksRun {
   private void restartNodes() {
     testbed.nodes().forEach(node -> node.process().kill());
     testbed.nodes().forEach(node -> node.process().start());
-    testbed.nodes().forEach(Node::awaitReady);
+    testbed.cluster().awaitReady();
   }
 
   private void switchToHaFeeder() throws IOException {

@@ -56,16 +56,6 @@ final class MonitoringIT {
             "link", "put", "access", "2001:db8:a::/64", "--server", cluster.node(1).apiAddress());
     cluster.feed(1, JsonPutLines.of(1, 50));
     cluster.awaitBindings(2, "2001:db8:a::1", 50);
-    // A node learns that another is ready only from that one's next heartbeat.
-    for (int node = 1; node <= 3; node++) {
-      int number = node;
-      await()
-          .atMost(Cluster.TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(get(number, "/metrics").body())
-                      .contains("bindery_cluster_state{state=\"healthy\"} 1"));
-    }
     tab = BrowserTab.open(directory.resolve("browser"), url(2, "/"));
   }
 

@@ -158,7 +158,7 @@ public final class Testbed {
   public void start() {
     nodes().forEach(Node::start);
     keaServers.forEach(KeaServer::start);
-    nodes().forEach(Node::awaitReady);
+    cluster().awaitReady();
   }
 
   /** Returns the first cluster. */

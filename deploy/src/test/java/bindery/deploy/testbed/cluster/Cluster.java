@@ -138,17 +138,28 @@ public final class Cluster implements AutoCloseable {
     return addNode().set("join", true).setMembers(nodes);
   }
 
-  /** Starts the nodes that are down and waits until all are ready. A failure closes the cluster. */
+  /**
+   * Starts the nodes that are down, and calls {@link #awaitReady}. A failure closes the cluster.
+   */
   @CanIgnoreReturnValue
   public Cluster start() {
     try {
       nodes.forEach(Node::start);
-      nodes.forEach(Node::awaitReady);
+      awaitReady();
       return this;
     } catch (RuntimeException | AssertionError e) {
       close();
       throw e;
     }
+  }
+
+  /**
+   * Waits until all nodes are ready, and each knows that the others are. A node learns this only
+   * from their next heartbeats, and reports a degraded cluster until then.
+   */
+  public void awaitReady() {
+    nodes.forEach(Node::awaitReady);
+    nodes.forEach(Node::awaitHealthyCluster);
   }
 
   public Node node(int number) {

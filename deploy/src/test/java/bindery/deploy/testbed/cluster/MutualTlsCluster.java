@@ -87,7 +87,7 @@ public final class MutualTlsCluster implements AutoCloseable {
   }
 
   public void awaitAllReady() {
-    cluster.nodes().forEach(Node::awaitReady);
+    cluster.awaitReady();
   }
 
   /** Returns a node's TLS leasequery port. */

@@ -244,6 +244,20 @@ public final class Node implements AutoCloseable {
     process.awaitCondition("ready", () -> passes("/readyz"));
   }
 
+  /** Waits until the node reports a healthy cluster, unless its release lacks that metric. */
+  void awaitHealthyCluster() {
+    process.awaitCondition(
+        "a healthy cluster",
+        () -> {
+          try {
+            return !Http.body(httpAddress(), "/metrics")
+                .contains("bindery_cluster_state{state=\"healthy\"} 0");
+          } catch (IOException noResponse) {
+            return false;
+          }
+        });
+  }
+
   /**
    * Waits until the Raft port accepts connections. A joining node is not ready until it is added.
    */
