@@ -1,7 +1,11 @@
 package bindery.deploy.fault;
 
+import static org.awaitility.Awaitility.await;
+
+import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.process.FaultRunReport;
 import java.util.List;
+import org.awaitility.core.ConditionTimeoutException;
 
 /**
  * Tests active leasequery during faults: runs a {@link RoamingFeeder}, and a {@link QueryMirror}
@@ -26,12 +30,23 @@ final class MirrorWorkload implements AutoCloseable {
 
   /** Stops the feeder, and compares each mirror with a bulk answer. */
   void finish() throws Exception {
+    awaitExercised();
     feeder.stop();
     feeding.join(STOP_MILLIS);
     for (QueryMirror mirror : mirrors) {
       mirror.compare();
     }
-    if (report.counter("roaming_batches") == 0 || report.counter("mirror_subscriptions") == 0) {
+  }
+
+  private void awaitExercised() {
+    try {
+      await()
+          .atMost(Cluster.TIMEOUT)
+          .until(
+              () ->
+                  report.counter("roaming_batches") > 0
+                      && report.counter("mirror_subscriptions") > 0);
+    } catch (ConditionTimeoutException e) {
       report.violation("the mirrors were not exercised");
     }
   }

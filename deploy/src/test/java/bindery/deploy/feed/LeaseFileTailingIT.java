@@ -112,6 +112,7 @@ final class LeaseFileTailingIT {
     tailer.start();
     awaitPositionSaved();
 
+    await("a long and a short cleanup").atMost(Cluster.TIMEOUT).until(() -> kea.cleanupCount() > 1);
     kea.disableCleanup();
     awaitPositionInCurrentFile(leases);
     assertThat(tailer.stop(Duration.ofSeconds(20))).as(tailer::log).isZero();
@@ -128,9 +129,6 @@ final class LeaseFileTailingIT {
           .atMost(TIMEOUT)
           .untilAsserted(() -> assertThat(KeaLeaseFileWriter.leasesAt(node)).isEqualTo(expected));
     }
-    assertThat(kea.cleanupCount())
-        .as("lease file cleanups in " + kea.rowCount() + " rows")
-        .isGreaterThan(1);
     assertThat(tailer.stop(Duration.ofSeconds(20))).as(tailer::log).isZero();
     assertThat(log()).doesNotContain("malformed 1").doesNotContain("rejected 1");
     assertNoJavaInternals(log());

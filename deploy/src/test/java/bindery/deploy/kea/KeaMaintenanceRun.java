@@ -80,6 +80,7 @@ final class KeaMaintenanceRun {
                 KeaRunParameters.SEED,
                 DhcpLoadGenerator.noChecks());
         BriefClientLoad brief = BriefClientLoad.start(RELAYS, RELAYS, BRIEF_CLIENTS_PER_SECOND)) {
+      kea.process().awaitCondition("a release by a brief client", () -> brief.released() > 0);
       for (int restart = 1; restart <= RESTARTS; restart++) {
         long cleanups = kea.cleanupCount();
         kea.process().awaitCondition("a cleanup", () -> kea.cleanupCount() > cleanups);
@@ -104,7 +105,6 @@ final class KeaMaintenanceRun {
                   load.summary(),
                   brief.released(),
                   reportedLosses().size()));
-      assertThat(brief.released()).as("brief clients").isPositive();
     }
     // Older versions become evidence only in a resync.
     long resyncs = resyncs();

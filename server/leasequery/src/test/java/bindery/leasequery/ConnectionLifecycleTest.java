@@ -252,7 +252,7 @@ final class ConnectionLifecycleTest {
   @Test
   void frame_trickling_isClosedAtTheDataTimeout() throws IOException {
     fixture.dataTimeout = Duration.ofMillis(600);
-    fixture.start();
+    fixture.stopClock().start();
     ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
     AtomicInteger sent = new AtomicInteger();
     try (RawRequestor requestor = fixture.connect().send("ffff0e")) {
@@ -270,8 +270,11 @@ final class ConnectionLifecycleTest {
               20,
               TimeUnit.MILLISECONDS);
 
-      assertThat(requestor.readAll()).isEmpty();
-      assertThat(sent).hasPositiveValue();
+      await().until(() -> sent.get() > 0);
+      // Many steps, so that several bytes arrive within the timeout.
+      fixture.advanceClockUntil(fixture.dataTimeout.dividedBy(30), fixture.stats().stalled, 1);
+
+      assertClosedUnanswered(requestor);
     } finally {
       ticks.shutdownNow();
     }

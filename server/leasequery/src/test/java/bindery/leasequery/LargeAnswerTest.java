@@ -116,21 +116,21 @@ final class LargeAnswerTest {
   void slowReader_belowMinProgress_isDisconnected() throws IOException {
     fixture.dataTimeout = Duration.ofSeconds(1);
     fixture.minProgressBytes = 8 << 20;
-    fixture.start();
+    fixture.stopClock().start();
     ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
       SlowReader reader = new SlowReader(requestor);
       var unused = ticks.scheduleAtFixedRate(reader, 100, 100, TimeUnit.MILLISECONDS);
 
-      // There are also no connections before the server has accepted this one.
-      await().until(() -> fixture.stats().bytesSent.get() > 0);
+      await().until(() -> reader.count.get() > 0);
+      // Many steps, so that the reader reads several times within the timeout.
+      fixture.advanceClockUntil(fixture.dataTimeout.dividedBy(50), fixture.stats().stalled, 1);
       await().until(() -> fixture.stats().connectionsOpen.get() == 0);
       assertThat(fixture.stats().stalled.get()).isEqualTo(1);
       assertThat(fixture.stats().queries(Transport.TCP, 4, QueryOutcome.CUT_OFF).get())
           .isEqualTo(1);
       assertThat(fixture.stats().snapshotsPinned.get()).isZero();
-      assertThat(reader.count).hasPositiveValue();
     } finally {
       ticks.shutdownNow();
     }

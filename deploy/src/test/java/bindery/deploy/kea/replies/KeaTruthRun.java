@@ -51,7 +51,6 @@ final class KeaTruthRun {
       run.play(group, KeaRunParameters.SEED + group);
     }
     assertThat(run.withoutKeaLine).as("lines that Kea had dropped").isPositive();
-    assertThat(testbed.kea().cleanupCount()).as("lease file cleanups").isPositive();
   }
 
   private static RestartableProcess startFeeder(Testbed testbed, String kind) {
@@ -85,6 +84,8 @@ final class KeaTruthRun {
       // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
       assertThat(history.unknown().keySet()).isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
     }
+
+    await("a lease file cleanup").atMost(TIMEOUT).until(() -> testbed.kea().cleanupCount() > 0);
 
     // Kea sends no update for a command. The feeder finds those when it starts.
     population.administer(testbed.kea());

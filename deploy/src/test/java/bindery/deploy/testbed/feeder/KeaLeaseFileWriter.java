@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
@@ -41,9 +42,8 @@ public final class KeaLeaseFileWriter {
   private final Random random;
   private final Thread thread = new Thread(this::writeLoop, "kea-writer");
   private final Map<Integer, Long> clttByClient = new TreeMap<>();
+  private final AtomicInteger cleanupCount = new AtomicInteger();
   private long cltt = 1_764_000_000L;
-  private long rowCount;
-  private int cleanupCount;
   private volatile boolean isStopping;
   private volatile boolean isCleanupEnabled = true;
 
@@ -100,12 +100,9 @@ public final class KeaLeaseFileWriter {
     return String.format("20010db8000c000000000000%08x/128", number);
   }
 
-  public long rowCount() {
-    return rowCount;
-  }
-
+  /** Returns the number of finished cleanups. Any thread may call it. */
   public int cleanupCount() {
-    return cleanupCount;
+    return cleanupCount.get();
   }
 
   private static String duid(int number) {
@@ -136,7 +133,7 @@ public final class KeaLeaseFileWriter {
       append(leaseFile, HEADER);
     } else if (phase == BURSTS_PER_CLEANUP - 1) {
       merge();
-      cleanupCount++;
+      cleanupCount.incrementAndGet();
     }
   }
 
@@ -156,7 +153,6 @@ public final class KeaLeaseFileWriter {
     } else {
       clttByClient.put(number, cltt);
     }
-    rowCount++;
   }
 
   /**

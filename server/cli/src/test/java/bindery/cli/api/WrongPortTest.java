@@ -2,6 +2,7 @@ package bindery.cli.api;
 
 import static bindery.cli.OneShotLeasequeryServer.reply;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
@@ -104,7 +105,7 @@ final class WrongPortTest {
 
       CommandRun run = CommandRun.with(java.util.Map.of(), PUT, line.split(" "));
 
-      assertThat(silent.connectionCount()).as(run.err()).isPositive();
+      await().untilAsserted(() -> assertThat(silent.connectionCount()).as(run.err()).isPositive());
       assertThat(silent.receivedQueries()).isEmpty();
     }
   }
