@@ -61,28 +61,26 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
-    <fastcsv.version>4.1.0</fastcsv.version>
+    <fastcsv.version>4.4.0</fastcsv.version>
     <fastexcel.version>0.20.2</fastexcel.version>
-    <grpc.version>1.85.1</grpc.version>
-    <!-- The generator lags behind its runtime on Central; its output compiles with and runs on it. -->
-    <grpc.generator.version>1.81.0</grpc.generator.version>
-    <jackson.version>2.21.10</jackson.version>
+    <grpc.version>1.86.0</grpc.version>
+    <jackson.version>2.23.1</jackson.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.26.0</jazzer.version>
     <json.schema.version>2.0.8</json.schema.version>
     <junit.version>5.13.4</junit.version>
     <kubernetes.model.version>7.5.2</kubernetes.model.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
     <picocli.version>4.7.7</picocli.version>
-    <prometheus.version>1.4.1</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
     <protobuf.version>3.25.9</protobuf.version>
     <!-- RatisInternals lists the private members of Ratis that we use. Check their users before you change this version. -->
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>11.8.1</rocksdb.version>
-    <slf4j.version>2.0.19</slf4j.version>
+    <rocksdb.version>11.14.0</rocksdb.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <spotless.version>2.46.1</spotless.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
@@ -142,7 +140,7 @@
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-instrumentation-jvm</artifactId><version>${prometheus.version}</version></dependency>
-      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.0</version></dependency>
+      <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>1.0.1</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj.version}</version></dependency>
       <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
@@ -160,10 +158,10 @@
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <!-- Pins that make the dependency tree converge. -->
-      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.50.0</version></dependency>
-      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.6.0-jre</version></dependency>
+      <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><version>2.52.0</version></dependency>
+      <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.8.0-jre</version></dependency>
       <dependency><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId><version>3.1</version></dependency>
-      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.14.0</version></dependency>
+      <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>2.15.0</version></dependency>
     </dependencies>
   </dependencyManagement>
 
