@@ -37,7 +37,8 @@ public record Customer(int number, int port) {
     return new DhcpClient(DhcpClient.numberedDuid(number), List.of(IA));
   }
 
-  private String peerAddress() {
+  /** Returns the customer's link-local address. */
+  public String peerAddress() {
     return "fe80::1:%x".formatted(number);
   }
 
