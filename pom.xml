@@ -37,7 +37,7 @@
   </modules>
 
   <properties>
-    <revision>0.9.0</revision> <!-- the version of the program and of all its packages -->
+    <revision>1.0.0</revision> <!-- the version of the program and of all its packages -->
     <argLine></argLine> <!-- JVM options of the tests; the coverage profile sets it -->
     <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
@@ -53,7 +53,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the archives reproducible. -->
-    <project.build.outputTimestamp>2027-01-03T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.6</assertj.version>
     <archunit.version>1.4.1</archunit.version>
