@@ -358,14 +358,18 @@ public final class ServerList implements AutoCloseable {
     if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
       return "no connection within " + formatDuration(timeout) + connectionHints(server);
     }
-    // A channel reveals the cause only to calls, so make a read-only one.
+    // A channel reveals the cause only to calls, so make a read-only one. It fails at once, so it
+    // has the whole deadline, which a stall of this process is less likely to exceed.
     try {
       var unused =
           AdminGrpc.newBlockingStub(channel)
-              .withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS)
+              .withDeadlineAfter(deadline.toNanos(), TimeUnit.NANOSECONDS)
               .status(StatusRequest.getDefaultInstance());
       return null;
     } catch (StatusRuntimeException e) {
+      if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        return "no connection within " + formatDuration(deadline) + connectionHints(server);
+      }
       boolean isReached =
           e.getStatus().getCode() != Status.Code.UNAVAILABLE
               && !(rootCause(e.getStatus()) instanceof Http2Exception);

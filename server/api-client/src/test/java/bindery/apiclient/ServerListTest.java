@@ -2,17 +2,26 @@ package bindery.apiclient;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ConnectivityState;
 import io.grpc.EquivalentAddressGroup;
+import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.Server;
 import io.grpc.StatusOr;
+import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -29,7 +38,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -98,6 +109,41 @@ final class ServerListTest {
       assertThat(status(servers)).isNotNull();
     } finally {
       stalled.shutdownNow();
+    }
+  }
+
+  // A client that stalls gets a timeout instead of the reason for the failed connection.
+  @Test
+  void call_noConnectionAndTheProbeTimesOut_reportsNoUnknownOutcome() throws Exception {
+    HostPort address = new HostPort("127.0.0.1", node.getPort());
+    node.shutdownNow().awaitTermination();
+    AtomicInteger calls = new AtomicInteger();
+    ClientInterceptor stallingOnce =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            boolean isFirst = calls.getAndIncrement() == 0;
+            return next.newCall(
+                method, isFirst ? options.withDeadlineAfter(-1, TimeUnit.SECONDS) : options);
+          }
+        };
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(loopback(address.port()))
+            .usePlaintext()
+            .intercept(stallingOnce)
+            .build();
+    try (ServerList servers = ServerList.forChannel(address, channel)) {
+      await().until(() -> channel.getState(true) == ConnectivityState.TRANSIENT_FAILURE);
+
+      assertThatThrownBy(
+              () ->
+                  new LinkClient(servers, Duration.ofSeconds(30)).delete("a", OptionalLong.empty()))
+          .isInstanceOfSatisfying(
+              ApiException.class,
+              e -> assertThat(e.kind()).isEqualTo(ApiException.Kind.UNREACHABLE))
+          .hasMessageContaining("no connection within 30s");
+      assertThat(calls).as("only the probe").hasValue(1);
     }
   }
 
