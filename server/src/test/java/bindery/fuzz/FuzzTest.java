@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,7 +24,9 @@ final class FuzzTest {
   private static final int SECONDS = Integer.getInteger("fuzz.seconds", 0);
   private static final int SEED = 20_261_128;
   private static final String CORPUS = System.getProperty("fuzz.corpus", "target/fuzz");
-  private static final int START_SECONDS_MAX = 240;
+  // The limits are CPU time, so that a busy machine does not reach them.
+  private static final Duration CPU_TIME_MAX = Duration.ofMinutes(4);
+  private static final Duration CPU_TIME_PER_MINUTE_MIN = Duration.ofSeconds(1);
   private static final int TAIL_CHARS = 4_000;
 
   @ParameterizedTest
@@ -64,7 +67,7 @@ final class FuzzTest {
             .redirectOutput(log.toFile())
             .start();
     try {
-      assertThat(jazzer.waitFor(SECONDS + START_SECONDS_MAX, TimeUnit.SECONDS)).isTrue();
+      awaitExit(jazzer);
     } finally {
       jazzer.destroyForcibly();
     }
@@ -79,6 +82,26 @@ final class FuzzTest {
             .sum();
     assertThat(inputs).as(tail).isGreaterThanOrEqualTo(isCounted ? target.inputCount() : 1);
     System.out.println(target + ": " + inputs + " inputs, nothing found");
+  }
+
+  /** Waits for the chosen time, and then while the fuzzer neither hangs nor loops. */
+  private static void awaitExit(Process jazzer) throws InterruptedException {
+    if (jazzer.waitFor(SECONDS, TimeUnit.SECONDS)) {
+      return;
+    }
+    Duration start = jazzer.info().totalCpuDuration().orElse(Duration.ZERO);
+    Duration previous = start;
+    while (!jazzer.waitFor(1, TimeUnit.MINUTES)) {
+      Duration used = jazzer.info().totalCpuDuration().orElse(previous);
+      if (jazzer.waitFor(1, TimeUnit.SECONDS)) {
+        return; // a process that has just exited has no CPU time
+      }
+      assertThat(used.minus(previous))
+          .as("CPU time in the last minute")
+          .isGreaterThan(CPU_TIME_PER_MINUTE_MIN);
+      assertThat(used.minus(start)).as("CPU time").isLessThan(CPU_TIME_MAX);
+      previous = used;
+    }
   }
 
   // Surefire runs tests from a manifest-only jar.
