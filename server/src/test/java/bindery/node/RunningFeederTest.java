@@ -526,7 +526,9 @@ final class RunningFeederTest {
     assertThat(imported.err()).contains("the import removed no leases");
     assertThat(status().getWarningsList()).doesNotContain("sweep-held");
     succeed("link delete --yes " + source + "/1");
-    feeder.awaitOutput("resynced", 2).awaitOutput("link new", 2);
+    feeder.awaitOutput("resynced", 2);
+    // The feeder prints no line about the link if its request has an unknown outcome.
+    eventually(() -> assertThat(succeed("link list")).contains(source + "/1"));
     awaitLeasesOnLink(3);
 
     try (CapturedLog log = new CapturedLog(LeaseFileTailer.class)) {

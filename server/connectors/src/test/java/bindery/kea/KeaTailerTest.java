@@ -249,6 +249,7 @@ final class KeaTailerTest extends TailerTestBase {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
     new RunningTailer(Optional.empty(), Optional.of(configuration)).awaitCaughtUp();
     assertThat(cluster.links()).containsExactly("kea1/1");
+    assertThat(statusLines).contains("link new kea1/1");
 
     Files.writeString(configuration, "{ broken");
     kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
