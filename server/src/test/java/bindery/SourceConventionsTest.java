@@ -74,6 +74,38 @@ final class SourceConventionsTest {
   }
 
   @Test
+  void tests_nameTheExecutorOfEachTask() {
+    assertThat(
+            files(".java").stream()
+                .filter(f -> f.toString().contains("/src/test/"))
+                .filter(f -> usesDefaultExecutor(read(f))))
+        .as("the common pool may have only one thread; use TestThreads.NEW_THREAD")
+        .isEmpty();
+  }
+
+  private static boolean usesDefaultExecutor(String source) {
+    return Pattern.compile("\\b(run|supply)Async\\(")
+        .matcher(source)
+        .results()
+        .anyMatch(call -> hasOneArgument(source, call.end()));
+  }
+
+  private static boolean hasOneArgument(String source, int start) {
+    int depth = 0;
+    for (int i = start; i < source.length() && depth >= 0; i++) {
+      char c = source.charAt(i);
+      if (c == ',' && depth == 0) {
+        return false;
+      } else if (c == '(' || c == '{') {
+        depth++;
+      } else if (c == ')' || c == '}') {
+        depth--;
+      }
+    }
+    return true;
+  }
+
+  @Test
   void tests_neitherSleepNorAreDisabled() {
     Pattern banned = Pattern.compile("Thread\\.sl" + "eep\\(|@Dis" + "abled");
     assertThat(

@@ -3,6 +3,7 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
 import bindery.base.Scheduler;
@@ -226,7 +227,8 @@ final class ReleasedDataTest {
                 } catch (Exception e) {
                   throw new CompletionException(e);
                 }
-              });
+              },
+              TestThreads.NEW_THREAD);
       await().untilAsserted(until);
       tailer.stop();
       finished.get(1, TimeUnit.MINUTES);

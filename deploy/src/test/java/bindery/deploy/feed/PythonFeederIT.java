@@ -222,7 +222,8 @@ final class PythonFeederIT {
                 } catch (IOException e) {
                   throw new UncheckedIOException(e);
                 }
-              });
+              },
+              task -> new Thread(task).start());
       feeder.awaitLogged("window full", 1);
       feeder.awaitLogged("lost connection to ", 6);
       assertThat(sending.isDone()).isFalse(); // the feeder has stopped reading

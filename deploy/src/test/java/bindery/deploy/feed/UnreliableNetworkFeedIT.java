@@ -98,7 +98,9 @@ final class UnreliableNetworkFeedIT {
     for (int feeder = 1; feeder <= 2; feeder++) {
       int number = feeder;
       feeds.add(
-          CompletableFuture.supplyAsync(() -> feedThroughProxies(number, seed + 100L * number)));
+          CompletableFuture.supplyAsync(
+              () -> feedThroughProxies(number, seed + 100L * number),
+              task -> new Thread(task).start()));
     }
     assertFeedsSucceeded(feeds, seed);
     assertThat(feeds)
@@ -122,7 +124,8 @@ final class UnreliableNetworkFeedIT {
           List<String> servers = List.of(proxy1.address(), proxy2.address());
           feeds.add(
               CompletableFuture.supplyAsync(
-                  () -> feed(lines("a", client), source, "f" + client, servers)));
+                  () -> feed(lines("a", client), source, "f" + client, servers),
+                  task -> new Thread(task).start()));
         }
       }
       assertFeedsSucceeded(feeds, seed);

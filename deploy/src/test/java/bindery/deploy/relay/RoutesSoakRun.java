@@ -59,7 +59,8 @@ final class RoutesSoakRun {
 
   private void round(int number) {
     List<String> lines = changes();
-    CompletableFuture<Void> feeding = CompletableFuture.runAsync(() -> feed(lines));
+    CompletableFuture<Void> feeding =
+        CompletableFuture.runAsync(() -> feed(lines), task -> new Thread(task).start());
     String fault = injectFaults();
     feeding.join();
     long startNanos = System.nanoTime();

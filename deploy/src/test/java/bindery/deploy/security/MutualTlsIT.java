@@ -360,7 +360,8 @@ final class MutualTlsIT {
                 queryCount.incrementAndGet();
               }
               return failures;
-            });
+            },
+            task -> new Thread(task).start());
     String before = presentedSerial(cluster.leasequeryTlsPort(1));
     assertThat(before).isEqualTo(serialOf(cluster.tlsDirectory(1).resolve("n1.crt")));
     await().atMost(TIMEOUT).until(() -> queryCount.get() > 0);

@@ -1,5 +1,6 @@
 package bindery.cli;
 
+import bindery.TestThreads;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageBuilder;
@@ -28,7 +29,7 @@ public final class OneShotLeasequeryServer implements AutoCloseable {
   private OneShotLeasequeryServer(
       ServerSocket listener, Function<LeaseQuery, List<MessageBuilder>> responder) {
     this.listener = listener;
-    receivedQuery = CompletableFuture.supplyAsync(() -> serve(responder));
+    receivedQuery = CompletableFuture.supplyAsync(() -> serve(responder), TestThreads.NEW_THREAD);
   }
 
   public static OneShotLeasequeryServer start(Function<LeaseQuery, List<MessageBuilder>> responder)

@@ -11,6 +11,7 @@ import static bindery.client.ScriptedLeasequeryServer.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.TestThreads;
 import bindery.client.QueryResult.Outcome;
 import bindery.model.HostPort;
 import bindery.wire.ClientData;
@@ -260,7 +261,8 @@ final class RequestorTest {
               } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
               }
-            });
+            },
+            TestThreads.NEW_THREAD);
     waiting.get(20, TimeUnit.SECONDS);
     requestor.close();
     queryTask.get(20, TimeUnit.SECONDS);

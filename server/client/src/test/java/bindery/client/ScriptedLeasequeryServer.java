@@ -2,6 +2,7 @@ package bindery.client;
 
 import static bindery.wire.MessageBuilder.message;
 
+import bindery.TestThreads;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.wire.Incoming;
@@ -57,7 +58,8 @@ final class ScriptedLeasequeryServer implements AutoCloseable {
               } catch (IOException e) {
                 throw new UncheckedIOException(e);
               }
-            });
+            },
+            TestThreads.NEW_THREAD);
   }
 
   static ScriptedLeasequeryServer on(String address, Script script) throws IOException {

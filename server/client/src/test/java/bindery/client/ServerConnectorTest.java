@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.FreePorts;
+import bindery.TestThreads;
 import bindery.model.HostPort;
 import java.io.IOException;
 import java.net.Socket;
@@ -96,9 +97,11 @@ final class ServerConnectorTest {
                 } catch (InterruptedException e) {
                   Thread.currentThread().interrupt();
                 }
-              });
+              },
+              TestThreads.NEW_THREAD);
       assertThat(handshakeStarted.await(20, TimeUnit.SECONDS)).isTrue();
-      CompletableFuture.runAsync(requestor::close).get(20, TimeUnit.SECONDS);
+      CompletableFuture.runAsync(requestor::close, TestThreads.NEW_THREAD)
+          .get(20, TimeUnit.SECONDS);
 
       queryTask.get(20, TimeUnit.SECONDS);
       assertThat(receiver.retries).isEmpty();

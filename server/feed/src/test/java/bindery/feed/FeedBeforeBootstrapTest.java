@@ -3,6 +3,7 @@ package bindery.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.apiclient.ServerList;
 import bindery.feed.FakeLog.InjectedFailure;
 import bindery.feeder.FeedOptions;
@@ -56,7 +57,8 @@ final class FeedBeforeBootstrapTest {
   @Test
   void stream_retriesUntilBootstrap_andSurvivesAReconnect() throws Exception {
     try (ServerList servers = new ServerList(List.of(api.address()))) {
-      CompletableFuture<FeedStream> opening = CompletableFuture.supplyAsync(() -> open(servers));
+      CompletableFuture<FeedStream> opening =
+          CompletableFuture.supplyAsync(() -> open(servers), TestThreads.NEW_THREAD);
       await().until(() -> log.sessions() >= 2);
       assertThat(opening).isNotDone();
       log.assignIncarnation();

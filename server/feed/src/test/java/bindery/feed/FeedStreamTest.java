@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.TestThreads;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.base.Scheduler;
@@ -189,7 +190,8 @@ final class FeedStreamTest {
     log.hold();
     putAll(stream, 1_001, 5_000);
     await().until(() -> log.heldEntries() > 0);
-    CompletableFuture<Void> closing = CompletableFuture.runAsync(first::close);
+    CompletableFuture<Void> closing =
+        CompletableFuture.runAsync(first::close, TestThreads.NEW_THREAD);
     await().until(() -> log.sessions() == 2);
     log.release();
     putAll(stream, 5_001, 10_000);
@@ -266,7 +268,8 @@ final class FeedStreamTest {
               } catch (Exception e) {
                 throw new IllegalStateException(e);
               }
-            });
+            },
+            TestThreads.NEW_THREAD);
     await().until(() -> stream.nextSequence() == 101);
     assertThat(producer).isNotDone();
     log.release();
@@ -414,7 +417,8 @@ final class FeedStreamTest {
               } catch (Exception e) {
                 return e;
               }
-            });
+            },
+            TestThreads.NEW_THREAD);
     await().until(() -> stream.nextSequence() == 11);
     stream.close();
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.leasequery.RawRequestor.Message;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.Transport;
@@ -278,7 +279,8 @@ final class LargeAnswerTest {
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 64 << 10)) {
       requestor.send(query(1, 4, LARGE_LINK, WITH_BULK));
       Message reply = requestor.read();
-      CompletableFuture<Void> stopped = CompletableFuture.runAsync(fixture::close);
+      CompletableFuture<Void> stopped =
+          CompletableFuture.runAsync(fixture::close, TestThreads.NEW_THREAD);
       await().until(() -> !isListening());
 
       List<Message> all = new ArrayList<>(List.of(reply));

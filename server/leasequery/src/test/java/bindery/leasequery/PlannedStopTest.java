@@ -5,6 +5,7 @@ import static bindery.query.QueryStoreFixture.exchange;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.query.QueryStoreFixture;
 import bindery.store.ReadPoint;
@@ -60,7 +61,8 @@ final class PlannedStopTest {
                     () -> {
                       waiting.countDown();
                       return isAborted.get();
-                    }));
+                    }),
+        TestThreads.NEW_THREAD);
   }
 
   private boolean isPortClosed() throws IOException {

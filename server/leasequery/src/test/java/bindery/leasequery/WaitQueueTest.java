@@ -8,6 +8,7 @@ import static bindery.query.QueryStoreFixture.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.leasequery.RawRequestor.Message;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.admission.WaitLimits;
@@ -318,7 +319,8 @@ final class WaitQueueTest {
     RawRequestor slow = startWithTheOnlySlotTaken();
     RawRequestor waiting = connect("127.0.0.2").send(small(1)).halfClose();
     awaitWaiting(1);
-    CompletableFuture<Void> stopped = CompletableFuture.runAsync(fixture::close);
+    CompletableFuture<Void> stopped =
+        CompletableFuture.runAsync(fixture::close, TestThreads.NEW_THREAD);
 
     assertTerminated(waiting, "stopping");
     slow.reset();

@@ -3,6 +3,7 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Identity;
@@ -175,7 +176,9 @@ final class PeerServiceTest {
   void openCheckpoint_callerDisconnects_releasesCheckpoint() throws Exception {
     for (int i = 0; i < 2; i++) {
       try (PeerClient disconnecting = client()) {
-        var unused = CompletableFuture.runAsync(() -> disconnecting.openCheckpoint(REQUEST));
+        var unused =
+            CompletableFuture.runAsync(
+                () -> disconnecting.openCheckpoint(REQUEST), TestThreads.NEW_THREAD);
         started.acquire();
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.log.v1.Result;
 import bindery.model.Member;
 import bindery.raft.model.ProposalException;
@@ -200,7 +201,7 @@ class ReplicaTest {
       TestCluster.propose(replica, TestCluster.barrier());
       cluster.stop(others.get(0));
       CompletableFuture<Void> stopped =
-          CompletableFuture.runAsync(() -> cluster.stop(others.get(1)));
+          CompletableFuture.runAsync(() -> cluster.stop(others.get(1)), TestThreads.NEW_THREAD);
       // A proposal is always in flight, so the one that fails was logged while the other member
       // stopped.
       AtomicReference<Throwable> failure = new AtomicReference<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.TestThreads;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -356,7 +357,7 @@ public final class TestCluster implements AutoCloseable {
   private void forAllInParallel(Consumer<String> action) {
     List<CompletableFuture<Void>> results = new ArrayList<>();
     for (String node : List.copyOf(running.keySet())) {
-      results.add(CompletableFuture.runAsync(() -> action.accept(node)));
+      results.add(CompletableFuture.runAsync(() -> action.accept(node), TestThreads.NEW_THREAD));
     }
     CompletableFuture.allOf(results.toArray(CompletableFuture[]::new)).join();
   }

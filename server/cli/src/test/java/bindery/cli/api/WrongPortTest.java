@@ -4,6 +4,7 @@ import static bindery.cli.OneShotLeasequeryServer.reply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
@@ -167,7 +168,8 @@ final class WrongPortTest {
                 } catch (IOException e) {
                   throw new java.io.UncheckedIOException(e);
                 }
-              });
+              },
+              TestThreads.NEW_THREAD);
       CommandRun run = query("127.0.0.1:" + listener.getLocalPort());
       served.join();
       return run;

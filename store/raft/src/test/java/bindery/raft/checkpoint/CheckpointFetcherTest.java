@@ -3,6 +3,7 @@ package bindery.raft.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.base.DurableFiles;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
@@ -411,7 +412,8 @@ public class CheckpointFetcherTest {
                     throw new IllegalStateException(e);
                   }
                 }
-              });
+              },
+              TestThreads.NEW_THREAD);
     }
 
     void awaitWritten(int count) {

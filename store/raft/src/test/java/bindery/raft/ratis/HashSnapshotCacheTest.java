@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.base.BackgroundRunner;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -137,7 +138,8 @@ class HashSnapshotCacheTest {
                   feed(leader, i);
                   batches.incrementAndGet();
                 }
-              });
+              },
+              TestThreads.NEW_THREAD);
       try {
         Set<Bytes> hashes = new HashSet<>();
         for (int round = 1; round <= 3; round++) {
