@@ -2,6 +2,7 @@ package bindery.deploy.testbed;
 
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -10,11 +11,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs {@code bindery} commands from a copy of the packaged program in a test's directory. */
 public final class PackagedProgram {
   /** A command that takes longer than this is considered hung. */
   private static final long COMMAND_TIMEOUT_SECONDS = 240;
+
+  private static final List<String> HIGH_PRIORITY = List.of("nice", "-n", "-15");
 
   private final Path home;
   private final Path directory;
@@ -23,7 +27,8 @@ public final class PackagedProgram {
   private enum Mode {
     THIS_BUILD,
     THIS_BUILD_IN_PROCESS,
-    OTHER_VERSION
+    OTHER_VERSION,
+    INSTALLED
   }
 
   private PackagedProgram(Path home, Path directory, Mode mode) {
@@ -53,7 +58,7 @@ public final class PackagedProgram {
   /** Uses an existing installation, given the path of its {@code bin/bindery}. */
   public static PackagedProgram ofLauncher(Path launcher, Path directory) throws IOException {
     return new PackagedProgram(
-        launcher.toRealPath().resolve("../..").normalize(), directory, Mode.OTHER_VERSION);
+        launcher.toRealPath().resolve("../..").normalize(), directory, Mode.INSTALLED);
   }
 
   /**
@@ -112,7 +117,7 @@ public final class PackagedProgram {
       Path err = Files.createTempFile(directory, "err", "");
       Files.writeString(in, input);
       Process process =
-          new ProcessBuilder(commandLine(arguments))
+          new ProcessBuilder(withPriority(commandLine(arguments)))
               .redirectInput(in.toFile())
               .redirectOutput(out.toFile())
               .redirectError(err.toFile())
@@ -130,6 +135,23 @@ public final class PackagedProgram {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       throw new AssertionError("interrupted", e);
+    }
+  }
+
+  // A command has 5 s to connect, which includes loading its classes. Old releases start slowly,
+  // and would miss that limit if they had to share the processors with a load.
+  private List<String> withPriority(List<String> command) throws IOException {
+    if (mode != Mode.OTHER_VERSION || !mayRaisePriority()) {
+      return command;
+    }
+    return Stream.concat(HIGH_PRIORITY.stream(), command.stream()).toList();
+  }
+
+  // Without the privilege, nice prints a warning and still runs the command.
+  private static boolean mayRaisePriority() throws IOException {
+    List<String> command = Stream.concat(HIGH_PRIORITY.stream(), Stream.of("true")).toList();
+    try (InputStream warning = new ProcessBuilder(command).start().getErrorStream()) {
+      return warning.readAllBytes().length == 0;
     }
   }
 
