@@ -8,7 +8,6 @@ import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
-import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
@@ -343,19 +342,20 @@ public final class ServerList implements AutoCloseable {
       return DnsLookup.describeTimeout(lookupTimeout) + connectionHints(server);
     }
     long endNanos = System.nanoTime() + timeout.toNanos();
-    if (awaitReady(channel, Math.min(endNanos, System.nanoTime() + PROBE_DELAY.toNanos()))) {
-      return null;
-    }
-    if (channel.getState(false) == ConnectivityState.CONNECTING) {
+    // The channel's state can change at any time, so all decisions use the one that the wait saw.
+    ConnectivityState state =
+        awaitConnection(channel, Math.min(endNanos, System.nanoTime() + PROBE_DELAY.toNanos()));
+    if (isConnecting(state)) {
       Optional<String> diagnosis = diagnoser.diagnoseSilent(server.address());
       if (diagnosis.isPresent()) {
         return diagnosis.get();
       }
-      if (awaitReady(channel, endNanos)) {
-        return null;
-      }
+      state = awaitConnection(channel, endNanos);
     }
-    if (channel.getState(false) != ConnectivityState.TRANSIENT_FAILURE) {
+    if (state == ConnectivityState.READY) {
+      return null;
+    }
+    if (state != ConnectivityState.TRANSIENT_FAILURE) {
       return "no connection within " + formatDuration(timeout) + connectionHints(server);
     }
     // A channel reveals the cause only to calls, so make a read-only one. It fails at once, so it
@@ -391,12 +391,11 @@ public final class ServerList implements AutoCloseable {
     return true;
   }
 
-  @CanIgnoreReturnValue
-  private static boolean awaitChange(ManagedChannel channel, ConnectivityState from, long nanos)
+  private static void awaitChange(ManagedChannel channel, ConnectivityState from, long nanos)
       throws InterruptedException {
     CountDownLatch changed = new CountDownLatch(1);
     channel.notifyWhenStateChanged(from, changed::countDown);
-    return changed.await(nanos, TimeUnit.NANOSECONDS);
+    var unused = changed.await(nanos, TimeUnit.NANOSECONDS);
   }
 
   private static Duration min(Duration first, Duration second) {
@@ -408,20 +407,20 @@ public final class ServerList implements AutoCloseable {
     return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 
-  private static boolean awaitReady(ManagedChannel channel, long endNanos)
+  /** Waits until the channel has connected or failed, or the time is up, and returns its state. */
+  private static ConnectivityState awaitConnection(ManagedChannel channel, long endNanos)
       throws InterruptedException {
     channel.resetConnectBackoff();
     ConnectivityState state = channel.getState(true);
-    while (state != ConnectivityState.READY) {
-      if (state == ConnectivityState.TRANSIENT_FAILURE || state == ConnectivityState.SHUTDOWN) {
-        return false;
-      }
-      if (!awaitChange(channel, state, endNanos - System.nanoTime())) {
-        return false;
-      }
+    while (isConnecting(state) && endNanos - System.nanoTime() > 0) {
+      awaitChange(channel, state, endNanos - System.nanoTime());
       state = channel.getState(true);
     }
-    return true;
+    return state;
+  }
+
+  private static boolean isConnecting(ConnectivityState state) {
+    return state == ConnectivityState.IDLE || state == ConnectivityState.CONNECTING;
   }
 
   private ApiException toApiException(Server server, StatusRuntimeException e) {

@@ -112,6 +112,20 @@ final class ServerListTest {
     }
   }
 
+  // On a busy machine, a wait can time out although the connection has just been established.
+  @Test
+  void call_connectedButNotifiedLate_succeeds() throws Exception {
+    ManagedChannel channel =
+        NettyChannelBuilder.forAddress(loopback(node.getPort()))
+            .usePlaintext()
+            .executor(notification -> {})
+            .build();
+    try (ServerList servers =
+        ServerList.forChannel(new HostPort("127.0.0.1", node.getPort()), channel)) {
+      assertThat(status(servers)).isNotNull();
+    }
+  }
+
   // A client that stalls gets a timeout instead of the reason for the failed connection.
   @Test
   void call_noConnectionAndTheProbeTimesOut_reportsNoUnknownOutcome() throws Exception {
