@@ -340,13 +340,17 @@ public final class TestCluster implements AutoCloseable {
     for (int i = 0; i < 16; i++) {
       propose(get(leader()), paddedCommand(64 << 10));
     }
+    awaitLogPurged(leader());
+  }
+
+  /** Takes snapshots until a node has purged the start of what {@link #purgeLog} has proposed. */
+  public void awaitLogPurged(String node) {
     await()
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              Replica leader = get(leader());
-              leader.snapshot().get(60, TimeUnit.SECONDS);
-              assertThat(leader.status().logStartIndex()).isGreaterThan(8);
+              get(node).snapshot().get(60, TimeUnit.SECONDS);
+              assertThat(get(node).status().logStartIndex()).isGreaterThan(8);
             });
   }
 

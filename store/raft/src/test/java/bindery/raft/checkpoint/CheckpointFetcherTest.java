@@ -19,6 +19,10 @@ import bindery.raft.storage.LogRetention;
 import bindery.raft.storage.RaftLogFiles;
 import bindery.store.BindingStore;
 import bindery.store.rocks.StoreOptions;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,8 +30,10 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,6 +43,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** Tests members that need a checkpoint because the log alone cannot bring them up to date. */
 public class CheckpointFetcherTest {
@@ -45,14 +52,40 @@ public class CheckpointFetcherTest {
   @Test
   void start_behindPurgedLogOfIdleCluster_installsCheckpoint(@TempDir Path directory)
       throws Exception {
+    Logger logger = (Logger) LoggerFactory.getLogger(CheckpointFetcher.class);
+    Level level = logger.getLevel();
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    logger.setLevel(Level.INFO);
     try (TestCluster cluster = startCluster(directory)) {
       cluster.stop(LAGGING);
       cluster.purgeLog();
+      // On a busy machine, either of the others may lead when the member returns.
+      cluster.running().keySet().forEach(cluster::awaitLogPurged);
       TestCluster.propose(cluster.get("n1"), TestCluster.link("after"));
-      cluster.start(LAGGING);
+      Replica lagging = cluster.start(LAGGING);
       assertCaughtUp(cluster, Set.of("before", "after"));
-      assertThat(TestCluster.marker(cluster.dataDirectory(LAGGING)).checkpoint()).isPositive();
+
+      long installed =
+          await().until(() -> installedIndex(log.list), OptionalLong::isPresent).orElseThrow();
+      // The marker is cleared once a later entry is committed.
+      long marked = TestCluster.marker(cluster.dataDirectory(LAGGING)).checkpoint();
+      if (lagging.status().committedIndex() <= installed) {
+        assertThat(marked).isEqualTo(installed);
+      }
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(level);
     }
+  }
+
+  private static OptionalLong installedIndex(List<ILoggingEvent> events) {
+    return events.stream()
+        .filter(event -> event.getMessage().startsWith("event=checkpoint-installed "))
+        .mapToLong(event -> (Long) event.getArgumentArray()[0])
+        .max();
   }
 
   @Test
