@@ -5,6 +5,7 @@ import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
+import io.prometheus.metrics.model.snapshots.MetricFamilyDescriptor;
 import io.prometheus.metrics.model.snapshots.MetricSnapshot;
 
 /** Exposes a {@link Timings} as a Prometheus histogram, read at scrape time. */
@@ -25,7 +26,7 @@ record TimingsCollector(String name, String help, Timings timings) implements Co
   }
 
   @Override
-  public String getPrometheusName() {
-    return name;
+  public MetricFamilyDescriptor getMetricFamilyDescriptor() {
+    return MetricFamilyDescriptor.histogram(name).help(help).build();
   }
 }
