@@ -55,9 +55,9 @@
     <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
 
-    <assertj.version>3.27.6</assertj.version>
-    <archunit.version>1.4.1</archunit.version>
-    <awaitility.version>4.3.0</awaitility.version>
+    <assertj.version>3.27.7</assertj.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
@@ -67,10 +67,10 @@
     <jackson.version>2.23.1</jackson.version>
     <jmh.version>1.37</jmh.version>
     <jqwik.version>1.9.3</jqwik.version>
-    <jazzer.version>0.26.0</jazzer.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <json.schema.version>2.0.8</json.schema.version>
-    <junit.version>5.13.4</junit.version>
-    <kubernetes.model.version>7.5.2</kubernetes.model.version>
+    <junit.version>5.14.5</junit.version>
+    <kubernetes.model.version>7.9.1</kubernetes.model.version>
     <logback.version>1.6.10</logback.version>
     <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.12.10</nullaway.version>
@@ -146,14 +146,7 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-apps</artifactId><version>${kubernetes.model.version}</version></dependency>
       <dependency><groupId>io.fabric8</groupId><artifactId>kubernetes-model-policy</artifactId><version>${kubernetes.model.version}</version></dependency>
-      <dependency>
-        <groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json.schema.version}</version>
-        <!-- It asks for a newer Jackson than the package has, and works with this one. -->
-        <exclusions>
-          <exclusion><groupId>com.fasterxml.jackson.core</groupId><artifactId>*</artifactId></exclusion>
-          <exclusion><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>*</artifactId></exclusion>
-        </exclusions>
-      </dependency>
+      <dependency><groupId>com.networknt</groupId><artifactId>json-schema-validator</artifactId><version>${json.schema.version}</version></dependency>
       <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><version>${jmh.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
