@@ -1,6 +1,7 @@
 package bindery.deploy.kea;
 
 import bindery.deploy.testbed.Testbed;
+import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.LoadNetwork;
 import java.nio.file.Path;
@@ -10,6 +11,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the scenario of {@link KeaCsvIT} with the Kea of each supported Debian suite. */
 final class KeaCsvLong {
+  // On a busy machine, a shorter interval lets Kea's cleanups overlap. Kea 2.6 then loses rows of
+  // its own lease file, so the file no longer matches the leases that Kea reports.
+  private static final int CLEANUP_SECONDS = 15;
+
   @ParameterizedTest
   @EnumSource(names = {"BOOKWORM", "TRIXIE", "SID"})
   void tailer_withKillsAndFileCleanups_matchesKea(KeaVersion version, @TempDir Path directory)
@@ -17,6 +22,10 @@ final class KeaCsvLong {
     Testbed.run(
         directory,
         KeaRunParameters.TIMEOUT_MINUTES,
-        testbed -> KeaCsvRun.run(testbed, LoadNetwork.forCsvFeeder(version)));
+        testbed ->
+            KeaCsvRun.run(
+                testbed,
+                LoadNetwork.forCsvFeeder(version)
+                    .leaseFile(KeaConfig.LEASE_FILE, CLEANUP_SECONDS)));
   }
 }

@@ -8,11 +8,11 @@ import bindery.deploy.judge.WarningMonitor;
 import bindery.deploy.kea.RandomProcessKiller.Victim;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.Testbed;
-import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.kea.KeaConfig;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.deploy.testbed.process.RestartableProcess;
+import java.time.Duration;
 
 /**
  * Tails a real Kea's lease file with {@code bindery feed kea-csv --follow}, through lease file
@@ -51,7 +51,7 @@ final class KeaCsvRun {
               testbed, load, KeaRunParameters.SEED, Victim.LEADER, Victim.KEA, Victim.FEEDER);
       killer.run(KeaRunParameters.ROUNDS);
       await()
-          .atMost(Cluster.TIMEOUT)
+          .atMost(Duration.ofMinutes(1))
           .failFast(load::throwIfFailed)
           .until(() -> kea.cleanupCount() >= MIN_CLEANUPS);
       load.stop();

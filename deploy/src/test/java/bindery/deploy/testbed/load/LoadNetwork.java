@@ -22,16 +22,12 @@ public final class LoadNetwork {
 
   private static final long INFINITE = 0xffff_ffffL;
 
-  // On a busy machine, a shorter interval lets Kea's cleanups overlap. Kea 2.6 then loses rows of
-  // its own lease file, so the file no longer matches the leases that Kea reports.
-  private static final int CLEANUP_SECONDS = 15;
-
   private LoadNetwork() {}
 
-  /** Returns a configuration without hooks, whose lease file is cleaned up every 15 seconds. */
+  /** Returns a configuration without hooks, whose lease file is cleaned up every five seconds. */
   public static KeaConfig keaConfig(KeaVersion version, int host) {
     return new KeaConfig(version, host)
-        .leaseFile(KeaConfig.LEASE_FILE, CLEANUP_SECONDS)
+        .leaseFile(KeaConfig.LEASE_FILE, 5)
         .reclaimEvery(2)
         .set("preferred-lifetime", 43_200)
         .set("valid-lifetime", 86_400)
