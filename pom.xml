@@ -66,6 +66,7 @@
     <grpc.version>1.86.0</grpc.version>
     <jackson.version>2.23.1</jackson.version>
     <jmh.version>1.37</jmh.version>
+    <!-- jqwik 1.10 adds a usage clause, and writes a notice about it into the output of the tests. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
     <json.schema.version>2.0.8</json.schema.version>
