@@ -100,6 +100,7 @@ final class SoakRun {
             .leaseFile(KeaConfig.LEASE_FILE, 300)
             .set("valid-lifetime", SoakCustomers.LIFETIME_SECONDS)
             .set("preferred-lifetime", SoakCustomers.LIFETIME_SECONDS)
+            .withoutLeaseCache()
             .multiThreaded()
             .hook("lease_cmds")
             .haHookToFeeder();
