@@ -23,6 +23,12 @@ import java.util.stream.Stream;
 final class ResourceSampler {
   private static final double GROWTH_MAX = 1.05;
   private static final int QUARTERS = 4;
+
+  // The serial collector removes all dead objects only in every fourth full collection
+  // (MarkSweepAlwaysCompactCount). The others can leave some as int arrays, which a histogram
+  // counts.
+  private static final int HISTOGRAMS = 4;
+
   private static final Path JCMD = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
   private final Duration length;
@@ -70,10 +76,14 @@ final class ResourceSampler {
    * a slow leak in the heap's free space.
    */
   void sampleHeap(Duration elapsed, RestartableProcess process) {
-    String histogram =
-        SystemCommands.output(
-            List.of(JCMD.toString(), String.valueOf(process.pid()), "GC.class_histogram"));
-    add(elapsed, process, Resource.LIVE_HEAP, number("Total\\s+\\d+\\s+(\\d+)", histogram) / 1_024);
+    long bytes = Long.MAX_VALUE;
+    for (int i = 0; i < HISTOGRAMS; i++) {
+      String histogram =
+          SystemCommands.output(
+              List.of(JCMD.toString(), String.valueOf(process.pid()), "GC.class_histogram"));
+      bytes = Math.min(bytes, number("Total\\s+\\d+\\s+(\\d+)", histogram));
+    }
+    add(elapsed, process, Resource.LIVE_HEAP, bytes / 1_024);
   }
 
   /** Samples the directory in which a process keeps its data. */
