@@ -24,7 +24,8 @@ final class SystemdWatchdogTest {
               if (checks.incrementAndGet() == 1) {
                 throw new IllegalStateException("a failure must not end the checks");
               }
-              return isHealthy.get();
+              // Only one check passes. A second touch could run while JUnit deletes the directory.
+              return isHealthy.getAndSet(false);
             },
             List.of("touch", notified.toString()))) {
       watchdog.start(Map.of("WATCHDOG_USEC", "60000"));
