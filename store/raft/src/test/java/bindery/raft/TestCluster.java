@@ -39,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -220,7 +221,7 @@ public final class TestCluster implements AutoCloseable {
   public void stop(String node) {
     Replica replica = running.remove(node);
     if (replica != null) {
-      replica.close();
+      closeCompletely(node, replica::close);
     }
   }
 
@@ -228,7 +229,22 @@ public final class TestCluster implements AutoCloseable {
   public void crash(String node) {
     Replica replica = running.remove(node);
     if (replica != null) {
-      replica.parts().close();
+      closeCompletely(node, replica.parts()::close);
+    }
+  }
+
+  // A replica stops waiting for its closing thread after CLOSE_MAX, because its process then exits.
+  // Here the process continues, and the thread still has the data directory.
+  private static void closeCompletely(String node, Runnable close) {
+    long start = System.nanoTime();
+    close.run();
+    if (System.nanoTime() - start >= ReplicaAssembly.CLOSE_MAX.toNanos()) {
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  Thread.getAllStackTraces().keySet().stream()
+                      .noneMatch(thread -> thread.getName().equals("raft-close-" + node)));
     }
   }
 
@@ -253,7 +269,10 @@ public final class TestCluster implements AutoCloseable {
           // A new leader has no replies from the others yet, and a transfer can time out on a busy
           // machine.
           .ignoreExceptionsMatching(
-              e -> e instanceof MemberChangeRefusedException || e instanceof ExecutionException)
+              e ->
+                  e instanceof MemberChangeRefusedException
+                      || e instanceof ExecutionException
+                      || e instanceof TimeoutException)
           .until(
               () -> {
                 String current = leader();

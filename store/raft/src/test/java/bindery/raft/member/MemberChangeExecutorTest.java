@@ -15,15 +15,18 @@ import bindery.raft.model.MemberChange.Promote;
 import bindery.raft.model.MemberChange.Remove;
 import bindery.raft.model.MemberChange.Replace;
 import bindery.raft.model.ProposalException;
+import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.storage.DirectoryMarker;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.Tag;
@@ -50,8 +53,15 @@ class MemberChangeExecutorTest {
   }
 
   private static TestCluster startCluster(Path directory, int size) throws Exception {
+    return startCluster(directory, size, UnaryOperator.identity());
+  }
+
+  private static TestCluster startCluster(
+      Path directory, int size, UnaryOperator<ReplicaOptions> override) throws Exception {
     TestCluster cluster =
-        new TestCluster(directory, size).with(TestCluster::withEarlyPurge).startAll();
+        new TestCluster(directory, size)
+            .with(options -> override.apply(TestCluster.withEarlyPurge(options)))
+            .startAll();
     TestCluster.propose(cluster.get("n1"), TestCluster.link("before"));
     cluster.awaitApplied(cluster.get("n1").status().applied().index());
     cluster.leader();
@@ -66,7 +76,10 @@ class MemberChangeExecutorTest {
 
   @Test
   void addThenPromote_newNode_becomesLearnerThenVoter(@TempDir Path directory) throws Exception {
-    try (TestCluster cluster = startCluster(directory, 1)) {
+    // A leadership transfer may take two election timeouts, and at most 5 s.
+    UnaryOperator<ReplicaOptions> slowElections =
+        options -> TestCluster.withElectionTimeout(Duration.ofMillis(2_500), options);
+    try (TestCluster cluster = startCluster(directory, 1, slowElections)) {
       cluster.purgeLog();
       Member joining = cluster.joiningMember("n4");
       cluster.start("n4");

@@ -116,8 +116,11 @@ final class PeerClientTest {
                   var unused =
                       client.heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMillis(100));
                 }
-                return isAnswered(client);
+                // Behind the others, a reply can take longer than the timeout on a busy machine.
+                return isAnswered(client) || client.isConnected();
               });
+      assertThat(client.heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMinutes(1)).join())
+          .isEqualTo(HelloReply.getDefaultInstance());
     } finally {
       member.shutdownNow();
     }
