@@ -149,6 +149,14 @@ public final class TestCluster implements AutoCloseable {
     return withElectionTimeout(Duration.ofSeconds(8), options);
   }
 
+  /**
+   * Gives a leadership transfer as much time as it can get, for tests that must not repeat one. A
+   * transfer may take two election timeouts, and at most 5 s.
+   */
+  public static ReplicaOptions withLongTransferTimeout(ReplicaOptions options) {
+    return withElectionTimeout(Duration.ofMillis(2_500), options);
+  }
+
   public static ReplicaOptions withElectionTimeout(Duration timeout, ReplicaOptions options) {
     return TestReplicaOptions.with(options, new Timing(timeout, options.timing().barrier()));
   }

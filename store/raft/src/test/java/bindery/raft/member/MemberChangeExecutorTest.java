@@ -21,7 +21,6 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.storage.DirectoryMarker;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -76,10 +75,7 @@ class MemberChangeExecutorTest {
 
   @Test
   void addThenPromote_newNode_becomesLearnerThenVoter(@TempDir Path directory) throws Exception {
-    // A leadership transfer may take two election timeouts, and at most 5 s.
-    UnaryOperator<ReplicaOptions> slowElections =
-        options -> TestCluster.withElectionTimeout(Duration.ofMillis(2_500), options);
-    try (TestCluster cluster = startCluster(directory, 1, slowElections)) {
+    try (TestCluster cluster = startCluster(directory, 1, TestCluster::withLongTransferTimeout)) {
       cluster.purgeLog();
       Member joining = cluster.joiningMember("n4");
       cluster.start("n4");

@@ -46,7 +46,10 @@ class LeaderDiskTest {
     CompletableFuture<Void> stalled = CompletableFuture.completedFuture(null);
     StallingProbe probe = new StallingProbe(stalled);
     try (TestCluster cluster =
-        new TestCluster(directory, 3).probe("n1", data -> probe).startAll()) {
+        new TestCluster(directory, 3)
+            .with(TestCluster::withLongTransferTimeout)
+            .probe("n1", data -> probe)
+            .startAll()) {
       cluster.makeLeader("n1");
       assertThat(cluster.get("n1").status().disk().problem()).isEmpty();
       CompletableFuture<Void> stall = new CompletableFuture<>();
