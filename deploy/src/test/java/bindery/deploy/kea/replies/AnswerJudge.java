@@ -283,21 +283,26 @@ final class AnswerJudge {
     assertSameStable(found, expected, "routes: " + result.err());
   }
 
-  // The lease_query hook of Kea 3.0.4 can crash under many short connections.
+  // The wait in sendToKea makes a crash of Kea 3.0.4 rare, but cannot rule it out.
   private Map<String, Holder> queryKea(byte[] query) throws IOException {
     Map<String, Holder> answer = keaAnswers.get(HEX.formatHex(query));
     if (answer == null) {
       try {
-        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
+        answer = sendToKea(query);
       } catch (IOException e) {
         System.out.println("restarting Kea, whose own leasequery failed: " + e);
         testbed.kea().process().kill();
         testbed.kea().start();
-        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
+        answer = sendToKea(query);
       }
       keaAnswers.put(HEX.formatHex(query), answer);
     }
     return answer;
+  }
+
+  private Map<String, Holder> sendToKea(byte[] query) throws IOException {
+    InetSocketAddress server = SubscriberNetwork.KEA_LEASEQUERY;
+    return readLeases(server, SocketRequestor.sendToKea(server, query, TIMEOUT_MILLIS), 0);
   }
 
   private static byte[] byLink(String address) {
@@ -310,8 +315,12 @@ final class AnswerJudge {
 
   private Map<String, Holder> query(InetSocketAddress server, byte[] query, int allowedStatus)
       throws IOException {
-    SocketRequestor.Answer answer =
-        SocketRequestor.send(server, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
+    return readLeases(
+        server, SocketRequestor.send(server, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS), allowedStatus);
+  }
+
+  private Map<String, Holder> readLeases(
+      InetSocketAddress server, SocketRequestor.Answer answer, int allowedStatus) {
     assertThat(answer.finalStatus()).as("status from %s", server).isIn(0, allowedStatus);
     Map<String, Holder> leases = new TreeMap<>();
     for (ParsedClientData data : answer.clientData()) {

@@ -37,6 +37,7 @@ final class KeaTruthRun {
     this.testbed = testbed;
     this.feeder = feeder;
     this.replaysLeaseFile = replaysLeaseFile;
+    testbed.kea().onLeaseFileLoad(ledger::recordLeaseFileLoad);
   }
 
   static void run(Testbed testbed, String feeder) throws Exception {
@@ -44,7 +45,9 @@ final class KeaTruthRun {
     List<String> reserved =
         IntStream.range(0, seeds).mapToObj(group -> SubscriberPopulation.duid(group, 0)).toList();
     SubscriberNetwork.createPorts();
-    testbed.start(SubscriberNetwork.keaConfig(feeder.equals("kea-ha"), reserved));
+    // Kea's reclamation timer can overwrite a lease that it has just granted again. So the run
+    // reclaims the expired leases itself, while no client is active.
+    testbed.start(SubscriberNetwork.keaConfig(feeder.equals("kea-ha"), reserved).reclaimEvery(0));
     KeaTruthRun run =
         new KeaTruthRun(testbed, startFeeder(testbed, feeder), feeder.equals("kea-csv"));
     for (int group = 0; group < seeds; group++) {
@@ -96,7 +99,6 @@ final class KeaTruthRun {
     if (seed % 2 == 0) {
       testbed.kea().process().kill();
       testbed.kea().start();
-      ledger.recordLeaseFileLoad();
     }
     feeder.start();
     victim.process().start();
@@ -118,10 +120,10 @@ final class KeaTruthRun {
       throws Exception {
     KeaServer kea = testbed.kea();
     kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, 0));
-    ledger.recordLeaseFileLoad();
     population.flap();
     long afterEnds = System.currentTimeMillis() / 1_000 + 3;
     await().atMost(TIMEOUT).until(() -> System.currentTimeMillis() / 1_000 > afterEnds + 1);
+    kea.reclaimExpiredLeases();
     var unused = awaitCoverage();
     long resyncs = countResyncs();
     feeder.reload();
@@ -130,7 +132,6 @@ final class KeaTruthRun {
     var unused2 = awaitRightLinks();
     var unused3 = judgeHistory(seed, start, afterEnds);
     kea.reload(kea.config().leaseFile(KeaConfig.LEASE_FILE, SubscriberNetwork.CLEANUP_SECONDS));
-    ledger.recordLeaseFileLoad();
   }
 
   private long countResyncs() {
@@ -171,10 +172,11 @@ final class KeaTruthRun {
   }
 
   // Kea's times have whole seconds, and real clients do one thing in each.
-  private static void act(SubscriberPopulation population, int seconds) throws IOException {
+  private void act(SubscriberPopulation population, int seconds) throws IOException {
     for (int i = 0; i < seconds; i++) {
       KeaServer.awaitNextSecond();
       population.act();
+      testbed.kea().reclaimExpiredLeases();
     }
     KeaServer.awaitNextSecond();
   }

@@ -48,6 +48,7 @@ public final class KeaServer implements AutoCloseable {
 
   private final RestartableProcess process;
   private final Path home;
+  private final List<Runnable> loadListeners = new ArrayList<>();
   private KeaConfig config;
   private volatile int logLengthAtLaunch;
 
@@ -147,6 +148,12 @@ public final class KeaServer implements AutoCloseable {
                 response ->
                     CLEANUP_RUNNING_MESSAGES.stream()
                         .noneMatch(response.path("text").asText()::contains)));
+    loadListeners.forEach(Runnable::run);
+  }
+
+  /** Runs an action after each later start and reload, because Kea then loads its lease file. */
+  public void onLeaseFileLoad(Runnable action) {
+    loadListeners.add(action);
   }
 
   /** Gives Kea its own wall clock, from the next start. */
@@ -212,6 +219,7 @@ public final class KeaServer implements AutoCloseable {
         .pollInterval(Duration.ofMillis(50))
         .ignoreExceptionsInstanceOf(IOException.class) // not listening yet
         .until(this::isServing);
+    loadListeners.forEach(Runnable::run);
   }
 
   private boolean isServing() throws IOException {
