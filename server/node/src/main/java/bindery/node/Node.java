@@ -310,7 +310,7 @@ public final class Node implements AutoCloseable {
                 nodeTls.map(NodeTls::apiServerTls),
                 metrics));
     add(lookupService); // stops before the API, which would wait for running exports
-    add(ReadinessMonitor.start(health, () -> state.get() == State.STOPPING, api::setReady));
+    add(ReadinessMonitor.start(health, api::setReady));
   }
 
   private LeaseLookup newLookup(Replica replica, LeasequeryStats stats) {

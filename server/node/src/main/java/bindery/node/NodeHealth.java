@@ -119,6 +119,11 @@ final class NodeHealth implements Readiness {
     return state.get() == Node.State.SERVING ? run(advisories.stream()).toList() : List.of();
   }
 
+  @Override
+  public boolean isStopping() {
+    return state.get() == Node.State.STOPPING;
+  }
+
   /** Returns the problems that the node's status lists as warnings. */
   List<String> warnings() {
     Stream<Advisory> listed =

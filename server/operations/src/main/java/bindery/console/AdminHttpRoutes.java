@@ -6,6 +6,7 @@ import bindery.http.Page;
 import bindery.http.PageProvider;
 import bindery.http.PageRequest;
 import bindery.http.PageResponse;
+import bindery.http.StreamedPage;
 import bindery.metric.PrometheusTextFormatter;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -14,6 +15,9 @@ import java.util.stream.Collectors;
 
 /** Maps the admin HTTP server's paths to responses. May block on the store. Thread-safe. */
 final class AdminHttpRoutes implements PageProvider {
+  private static final PageResponse STOPPING =
+      PageResponse.text(PageResponse.UNAVAILABLE, "the node is stopping\n");
+
   private final Readiness readiness;
   private final PrometheusRegistry metrics;
   private final StatusPage statusPage;
@@ -32,6 +36,15 @@ final class AdminHttpRoutes implements PageProvider {
 
   @Override
   public Page page(PageRequest request) throws IOException {
+    try {
+      Page page = route(request);
+      return page instanceof StreamedPage streamed ? withStopResponse(streamed) : page;
+    } catch (RuntimeException e) {
+      return stoppingOrThrow(e);
+    }
+  }
+
+  private Page route(PageRequest request) throws IOException {
     if (request.path().startsWith(LookupRoutes.PREFIX)) {
       return statusPage.lookup(request, access);
     }
@@ -75,5 +88,25 @@ final class AdminHttpRoutes implements PageProvider {
     return PageResponse.text(
         isReady ? PageResponse.OK : PageResponse.UNAVAILABLE,
         isVerbose ? lines + verdict : verdict + lines);
+  }
+
+  StreamedPage withStopResponse(StreamedPage page) {
+    return new StreamedPage(
+        page.type(),
+        output -> {
+          try {
+            page.body().writeTo(output);
+          } catch (RuntimeException e) {
+            output.fail(stoppingOrThrow(e));
+          }
+        });
+  }
+
+  // HTTP stops last, so a request can find the store closed. That is no bug to report.
+  private PageResponse stoppingOrThrow(RuntimeException failure) {
+    if (!readiness.isStopping()) {
+      throw failure;
+    }
+    return STOPPING;
   }
 }

@@ -6,12 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.admin.health.FakeReadiness;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
+import bindery.http.PageServer;
+import bindery.http.StreamedPage;
+import io.netty.util.NetUtil;
 import io.prometheus.metrics.core.metrics.Gauge;
+import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
 import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,6 +77,61 @@ final class AdminHttpServerTest {
 
   private String get(String path) throws IOException {
     return send("GET " + path + " HTTP/1.1\r\nHost: localhost\r\n\r\n");
+  }
+
+  @Test
+  void metrics_storeIsClosed_isAnInternalErrorUnlessTheNodeStops() throws IOException {
+    GaugeWithCallback.builder()
+        .name("bindery_stored")
+        .callback(
+            unused -> {
+              throw new IllegalStateException("the store is closed");
+            })
+        .register(metrics);
+    assertThat(get("/metrics")).startsWith("HTTP/1.1 500");
+
+    readiness.isStopping = true;
+
+    assertThat(get("/metrics")).startsWith("HTTP/1.1 503").endsWith("the node is stopping\n");
+  }
+
+  @Test
+  void streamedPage_storeIsClosed_isAnInternalErrorUnlessTheNodeStops() throws IOException {
+    StreamedPage failing =
+        new StreamedPage(
+            "application/json",
+            unused -> {
+              throw new IllegalStateException("the store is closed");
+            });
+    StreamedPage page =
+        new AdminHttpRoutes(readiness, metrics, new StatusPage(), ACCESS).withStopResponse(failing);
+    InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    try (PageServer pages =
+        PageServer.start(any, Optional.empty(), unused -> page, PageServer.REQUEST_TIMEOUT)) {
+      assertThat(statusOf(pages.address())).isEqualTo(500);
+
+      readiness.isStopping = true;
+
+      assertThat(statusOf(pages.address())).isEqualTo(503);
+    }
+  }
+
+  private static int statusOf(InetSocketAddress address) throws IOException {
+    URI uri = URI.create("http://" + NetUtil.toSocketAddressString(address) + "/");
+    HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    try {
+      connection.setReadTimeout(SOCKET_TIMEOUT_MILLIS);
+      return connection.getResponseCode();
+    } finally {
+      connection.disconnect();
+    }
+  }
+
+  @Test
+  void metrics_whileTheNodeStops_areServedAsLongAsTheyCanBeRead() throws IOException {
+    readiness.isStopping = true;
+
+    assertThat(get("/metrics")).startsWith("HTTP/1.1 200").contains("bindery_test 7");
   }
 
   @Test

@@ -18,6 +18,9 @@ public interface Readiness {
    */
   List<HealthCheck> advisoryChecks();
 
+  /** Returns true once the node has begun to stop. Does not block. */
+  boolean isStopping();
+
   /**
    * Returns why a leasequery would not be answered now; empty if it would. Reads the store.
    *

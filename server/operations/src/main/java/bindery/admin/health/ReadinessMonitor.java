@@ -2,7 +2,6 @@ package bindery.admin.health;
 
 import bindery.base.BackgroundRunner;
 import java.time.Duration;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -20,22 +19,19 @@ public final class ReadinessMonitor implements AutoCloseable {
   private final BackgroundRunner runner =
       new BackgroundRunner("readiness-watch", ReadinessMonitor::logFailure);
   private final Readiness readiness;
-  private final BooleanSupplier isStopping;
   private final Consumer<Boolean> listener;
 
   // Confined to the polling thread; null before the first poll.
   private @Nullable Boolean last;
 
-  ReadinessMonitor(Readiness readiness, BooleanSupplier isStopping, Consumer<Boolean> listener) {
+  ReadinessMonitor(Readiness readiness, Consumer<Boolean> listener) {
     this.readiness = readiness;
-    this.isStopping = isStopping;
     this.listener = listener;
   }
 
   /** Starts polling. The listener gets the initial state and each change, and must not block. */
-  public static ReadinessMonitor start(
-      Readiness readiness, BooleanSupplier isStopping, Consumer<Boolean> listener) {
-    ReadinessMonitor monitor = new ReadinessMonitor(readiness, isStopping, listener);
+  public static ReadinessMonitor start(Readiness readiness, Consumer<Boolean> listener) {
+    ReadinessMonitor monitor = new ReadinessMonitor(readiness, listener);
     monitor.runner.repeat("readiness-check", Duration.ZERO, POLL_INTERVAL, monitor::poll);
     return monitor;
   }
@@ -48,7 +44,7 @@ public final class ReadinessMonitor implements AutoCloseable {
     listener.accept(isReady);
     if (isReady) {
       LOG.info("event=ready the node has passed its readiness checks and can serve requests");
-    } else if (last != null && !isStopping.getAsBoolean()) {
+    } else if (last != null && !readiness.isStopping()) {
       // A node that starts or stops is expected to be unready.
       LOG.warn(
           "event=not_ready {}; the node is not ready to serve until these checks pass;"

@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class FakeReadiness implements Readiness {
   public final List<HealthCheck> readinessChecks = new CopyOnWriteArrayList<>();
   public final List<HealthCheck> advisoryChecks = new CopyOnWriteArrayList<>();
+  public volatile boolean isStopping;
 
   public FakeReadiness() {
     readinessChecks.add(HealthCheck.ok(CheckType.QUORUM, "n1 leads"));
@@ -22,5 +23,10 @@ public final class FakeReadiness implements Readiness {
   @Override
   public List<HealthCheck> advisoryChecks() {
     return advisoryChecks;
+  }
+
+  @Override
+  public boolean isStopping() {
+    return isStopping;
   }
 }

@@ -16,9 +16,7 @@ import org.slf4j.LoggerFactory;
 final class ReadinessMonitorTest {
   private final FakeReadiness readiness = new FakeReadiness();
   private final List<Boolean> notifications = new ArrayList<>();
-  private boolean isStopping;
-  private final ReadinessMonitor monitor =
-      new ReadinessMonitor(readiness, () -> isStopping, notifications::add);
+  private final ReadinessMonitor monitor = new ReadinessMonitor(readiness, notifications::add);
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();
   private final Logger logger = (Logger) LoggerFactory.getLogger(ReadinessMonitor.class);
 
@@ -63,7 +61,7 @@ final class ReadinessMonitorTest {
   @Test
   void poll_stoppingNode_isReportedWithoutAWarning() {
     monitor.poll();
-    isStopping = true;
+    readiness.isStopping = true;
     readiness.readinessChecks.add(HealthCheck.failed(CheckType.START, "the node is stopping"));
     monitor.poll();
 
