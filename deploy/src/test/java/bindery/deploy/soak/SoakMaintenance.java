@@ -89,6 +89,9 @@ final class SoakMaintenance {
     }
     node.start().awaitReady();
     setRestarting(null);
+    // Ratis starts eight timer threads when a node first leads, and keeps them. Without this term,
+    // a node's thread count would depend on whether it happens to win a later election.
+    testbed.bindery("move-leader", node.name());
     testbed.bindery("move-leader", lastingNode().name());
     quietFrom = Instant.now().plus(WARNINGS_END_WITHIN);
     SoakRun.log(node.name() + " is ready");

@@ -35,12 +35,14 @@ import java.util.stream.Stream;
  *
  * <p>Every second, the next node's answers must match Kea's replies, and every few seconds the
  * relay's routes must too ({@link VersionJudge}). A warning needs a restart as its cause. At the
- * end, the resources must be flat ({@link ResourceSampler}). The run prints each fault at once,
- * continues, and fails at its end.
+ * end of two hours or more, the resources must be flat ({@link ResourceSampler}). The run prints
+ * each fault at once, continues, and fails at its end.
  */
 final class SoakRun {
   private static final Duration RESTART_INTERVAL = Duration.ofMinutes(15);
   private static final int RESTARTS_MIN = 8;
+  // The caches and logs fill during the first hour, and only the second half of a run is judged.
+  private static final Duration FLAT_LENGTH_MIN = Duration.ofHours(2);
   private static final int ROUTES_EVERY_SECONDS = 5;
   private static final int SAMPLE_EVERY_SECONDS = 23; // in step with no timer of a node
   private static final int HEAP_EVERY_SAMPLES = 8;
@@ -136,7 +138,7 @@ final class SoakRun {
           report(customers);
         }
       }
-      fault("resources", resources.growing());
+      judgeResources();
       report(customers);
     }
     BackupCheck.run(testbed.program(), testbed.directory(), testbed.cluster().node(1).apiAddress());
@@ -213,6 +215,16 @@ final class SoakRun {
       found.forEach(warning -> log("explained: " + warning));
     } else {
       fault("warning", found);
+    }
+  }
+
+  private void judgeResources() {
+    if (length.compareTo(FLAT_LENGTH_MIN) < 0) {
+      log(
+          "NOT CHECKED: the growth of resources, which needs a run of at least %d minutes"
+              .formatted(FLAT_LENGTH_MIN.toMinutes()));
+    } else {
+      fault("resources", resources.growing());
     }
   }
 
