@@ -1,6 +1,7 @@
 package bindery.deploy.soak;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Node;
@@ -23,6 +24,7 @@ final class SoakMaintenance {
   // Long enough for the other nodes to truncate their logs, so that the node needs a checkpoint.
   private static final Duration DOWNTIME_AFTER_KILL = Duration.ofSeconds(90);
   private static final Duration WARNINGS_END_WITHIN = Duration.ofMinutes(3);
+  private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(1);
   private static final int RESTARTS_PER_BACKUP = 4;
 
   private final Testbed testbed;
@@ -45,7 +47,7 @@ final class SoakMaintenance {
 
   /** Runs the whole schedule. Each restart is in the middle of its interval. */
   void run() throws InterruptedException {
-    testbed.bindery("move-leader", lastingNode().name());
+    moveLeader(lastingNode());
     for (int round = 0; round < length.dividedBy(interval); round++) {
       sleepUntil(start.plus(interval.multipliedBy(round)).plus(interval.dividedBy(2)));
       restart(round);
@@ -72,7 +74,7 @@ final class SoakMaintenance {
     boolean isLeader = (round + round / 4) % 2 == 0;
     quietFrom = Instant.MAX;
     if (isLeader) {
-      testbed.bindery("move-leader", node.name());
+      moveLeader(node);
     }
     SoakRun.log(
         "%s %s, %s"
@@ -91,10 +93,20 @@ final class SoakMaintenance {
     setRestarting(null);
     // Ratis starts eight timer threads when a node first leads, and keeps them. Without this term,
     // a node's thread count would depend on whether it happens to win a later election.
-    testbed.bindery("move-leader", node.name());
-    testbed.bindery("move-leader", lastingNode().name());
+    moveLeader(node);
+    moveLeader(lastingNode());
     quietFrom = Instant.now().plus(WARNINGS_END_WITHIN);
     SoakRun.log(node.name() + " is ready");
+  }
+
+  // A node is ready a moment before the others see it running. Until then they refuse the transfer.
+  private void moveLeader(Node node) {
+    await("the transfer of leadership to " + node.name())
+        .atMost(CATCH_UP_TIMEOUT)
+        .pollInSameThread()
+        .pollDelay(Duration.ZERO)
+        .pollInterval(Duration.ofSeconds(1))
+        .untilAsserted(() -> testbed.bindery("move-leader", node.name()));
   }
 
   private Node lastingNode() {
