@@ -205,10 +205,11 @@ final class LostLeasesRun {
   private void checkKeasOwnLeasequery() throws IOException {
     assertThat(kea.command("extended-info6-upgrade").path("result").asInt(-1)).isZero();
     SocketRequestor.Answer answer =
-        SocketRequestor.sendToKea(
+        SocketRequestor.send(
             new InetSocketAddress(kea.config().leasequeryHost(), KeaConfig.LEASEQUERY_PORT),
             SocketRequestor.byRelay(
                 HexFormat.of().parseHex(EAST_RELAY_ID), new byte[16], /* relayData= */ true),
+            (int) TIMEOUT.toMillis(),
             (int) TIMEOUT.toMillis());
     assertThat(answer.clientData().stream().map(ParsedClientData::client).distinct().count())
         .as("clients of the east relay")

@@ -283,26 +283,21 @@ final class AnswerJudge {
     assertSameStable(found, expected, "routes: " + result.err());
   }
 
-  // The wait in sendToKea makes a crash of Kea 3.0.4 rare, but cannot rule it out.
+  // The lease_query hook of Kea 3.0.4 can crash under many short connections.
   private Map<String, Holder> queryKea(byte[] query) throws IOException {
     Map<String, Holder> answer = keaAnswers.get(HEX.formatHex(query));
     if (answer == null) {
       try {
-        answer = sendToKea(query);
+        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
       } catch (IOException e) {
         System.out.println("restarting Kea, whose own leasequery failed: " + e);
         testbed.kea().process().kill();
         testbed.kea().start();
-        answer = sendToKea(query);
+        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
       }
       keaAnswers.put(HEX.formatHex(query), answer);
     }
     return answer;
-  }
-
-  private Map<String, Holder> sendToKea(byte[] query) throws IOException {
-    InetSocketAddress server = SubscriberNetwork.KEA_LEASEQUERY;
-    return readLeases(server, SocketRequestor.sendToKea(server, query, TIMEOUT_MILLIS), 0);
   }
 
   private static byte[] byLink(String address) {
@@ -315,12 +310,8 @@ final class AnswerJudge {
 
   private Map<String, Holder> query(InetSocketAddress server, byte[] query, int allowedStatus)
       throws IOException {
-    return readLeases(
-        server, SocketRequestor.send(server, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS), allowedStatus);
-  }
-
-  private Map<String, Holder> readLeases(
-      InetSocketAddress server, SocketRequestor.Answer answer, int allowedStatus) {
+    SocketRequestor.Answer answer =
+        SocketRequestor.send(server, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS);
     assertThat(answer.finalStatus()).as("status from %s", server).isIn(0, allowedStatus);
     Map<String, Holder> leases = new TreeMap<>();
     for (ParsedClientData data : answer.clientData()) {

@@ -4,7 +4,6 @@ import bindery.deploy.testbed.client.RawDhcpOption;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +28,6 @@ public final class SocketRequestor {
   private static final long YEAR_2000_SECONDS = 946_684_800;
   private static final byte[] REQUESTOR_DUID = HexFormat.of().parseHex("0003000102005e10000a");
   private static final int TIMEOUT_MILLIS = 120_000;
-  private static final int KEA_LINGER_MILLIS = 50;
   private static final AtomicInteger TRANSACTION = new AtomicInteger(0x0e0a00);
 
   private SocketRequestor() {}
@@ -190,38 +188,19 @@ public final class SocketRequestor {
       int pauseAfter,
       Runnable onPause)
       throws IOException {
-    try (Socket socket = new Socket()) {
-      return exchange(
-          socket, node, query, connectTimeoutMillis, readTimeoutMillis, pauseAfter, onPause);
-    }
-  }
-
-  /**
-   * Sends a query to Kea's {@code lease_query} hook. The connection stays open briefly after the
-   * answer, because Kea 3.0.4 can crash if a requestor closes it at once.
-   */
-  public static Answer sendToKea(InetSocketAddress kea, byte[] query, int timeoutMillis)
-      throws IOException {
-    try (Socket socket = new Socket()) {
-      Answer answer = exchange(socket, kea, query, timeoutMillis, timeoutMillis, 0, () -> {});
-      Thread.sleep(KEA_LINGER_MILLIS);
-      return answer;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted after a query to " + kea);
-    }
+    return send(
+        new Socket(), node, query, connectTimeoutMillis, readTimeoutMillis, pauseAfter, onPause);
   }
 
   /** Sends a query from one of this host's addresses. */
   public static Answer sendFrom(String source, InetSocketAddress node, byte[] query)
       throws IOException {
-    try (Socket socket = new Socket()) {
-      socket.bind(new InetSocketAddress(source, 0));
-      return exchange(socket, node, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS, 0, () -> {});
-    }
+    Socket socket = new Socket();
+    socket.bind(new InetSocketAddress(source, 0));
+    return send(socket, node, query, TIMEOUT_MILLIS, TIMEOUT_MILLIS, 0, () -> {});
   }
 
-  private static Answer exchange(
+  private static Answer send(
       Socket socket,
       InetSocketAddress node,
       byte[] query,
@@ -230,21 +209,23 @@ public final class SocketRequestor {
       int pauseAfter,
       Runnable onPause)
       throws IOException {
-    socket.setReceiveBufferSize(64 << 10);
-    socket.connect(node, connectTimeoutMillis);
-    socket.setSoTimeout(readTimeoutMillis);
-    OutputStream out = socket.getOutputStream();
-    out.write(query);
-    out.flush();
-    DataInputStream in = new DataInputStream(socket.getInputStream());
-    List<byte[]> frames = new ArrayList<>();
-    do {
-      frames.add(readFrame(in));
-      if (frames.size() == pauseAfter) {
-        onPause.run();
-      }
-    } while (!isComplete(frames));
-    return new Answer(query, frames);
+    try (socket) {
+      socket.setReceiveBufferSize(64 << 10);
+      socket.connect(node, connectTimeoutMillis);
+      socket.setSoTimeout(readTimeoutMillis);
+      OutputStream out = socket.getOutputStream();
+      out.write(query);
+      out.flush();
+      DataInputStream in = new DataInputStream(socket.getInputStream());
+      List<byte[]> frames = new ArrayList<>();
+      do {
+        frames.add(readFrame(in));
+        if (frames.size() == pauseAfter) {
+          onPause.run();
+        }
+      } while (!isComplete(frames));
+      return new Answer(query, frames);
+    }
   }
 
   private static byte[] readFrame(DataInputStream in) throws IOException {
