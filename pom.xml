@@ -15,11 +15,7 @@
   </licenses>
 
   <modules>
-    <module>proto/api</module>
-    <module>proto/model</module>
     <module>proto</module>
-    <module>store/rocksdb</module>
-    <module>store/raft</module>
     <module>store</module>
     <module>server/client</module>
     <module>server/common</module>
@@ -37,7 +33,7 @@
   </modules>
 
   <properties>
-    <revision>1.0.0</revision> <!-- the version of the program and of all its packages -->
+    <revision>2.0.0</revision> <!-- the version of the program and of all its packages -->
     <argLine></argLine> <!-- JVM options of the tests; the coverage profile sets it -->
     <!-- Number of parallel system test JVMs. More than one needs network namespaces (deploy/verify). -->
     <it.forkCount>1</it.forkCount>
@@ -95,10 +91,8 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>bindery</groupId><artifactId>proto</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><version>${project.version}</version></dependency>
-      <dependency><groupId>bindery</groupId><artifactId>store</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-common</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId><version>${project.version}</version></dependency>

@@ -10,7 +10,7 @@
   <name>Bindery deploy</name>
   <description>The package, its launcher and sample, and the tests of the packaged program.</description>
   <dependencies>
-    <dependency><groupId>bindery</groupId><artifactId>server</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <!-- Guava and gRPC bring these two into the package, so the bill of materials must list them. -->
     <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId></dependency>
@@ -163,27 +163,6 @@
                 <argument>bindery.pages.EmbeddedLibraries</argument>
                 <argument>${project.build.directory}</argument>
               </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <!-- Installs the modules into a scratch repository, and builds the project in src/it against it as a user would. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-invoker-plugin</artifactId>
-        <version>3.9.1</version>
-        <executions>
-          <execution>
-            <phase>pre-integration-test</phase>
-            <goals><goal>install</goal><goal>run</goal></goals>
-            <configuration>
-              <skipInstallation>${skipTests}</skipInstallation>
-              <skipInvocation>${skipTests}</skipInvocation>
-              <localRepositoryPath>${project.build.directory}/repository</localRepositoryPath>
-              <cloneProjectsTo>${project.build.directory}/it</cloneProjectsTo>
-              <settingsFile>src/it/settings.xml</settingsFile>
-              <mergeUserSettings>true</mergeUserSettings>
-              <goals><goal>compile</goal></goals>
             </configuration>
           </execution>
         </executions>

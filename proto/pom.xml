@@ -7,20 +7,11 @@
     <version>${revision}</version>
   </parent>
   <artifactId>proto</artifactId>
+  <packaging>pom</packaging>
   <name>Bindery proto</name>
-  <description>Depends on the modules below proto. Has no classes of its own.</description>
-  <dependencies>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId></dependency>
-  </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The manifest names the jars that hold the classes, so a class path that lists only this jar works. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive><manifest><addClasspath>true</addClasspath></manifest></archive></configuration>
-      </plugin>
-    </plugins>
-  </build>
+  <description>Builds the modules below proto.</description>
+  <modules>
+    <module>api</module>
+    <module>model</module>
+  </modules>
 </project>

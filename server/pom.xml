@@ -8,9 +8,8 @@
   </parent>
   <artifactId>server</artifactId>
   <name>Bindery server</name>
-  <description>Depends on all modules of the program, and holds the tests that span several of them.</description>
+  <description>Holds the tests that span several modules. It is not part of the package.</description>
   <dependencies>
-    <dependency><groupId>bindery</groupId><artifactId>store</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><type>test-jar</type></dependency>
@@ -29,14 +28,4 @@
     <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><scope>test</scope></dependency>
   </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The manifest names the jars that hold the classes, so a class path that lists only this jar works. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive><manifest><addClasspath>true</addClasspath></manifest></archive></configuration>
-      </plugin>
-    </plugins>
-  </build>
 </project>

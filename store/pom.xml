@@ -7,21 +7,11 @@
     <version>${revision}</version>
   </parent>
   <artifactId>store</artifactId>
+  <packaging>pom</packaging>
   <name>Bindery store</name>
-  <description>Depends on the modules below store and proto. Has no classes of its own.</description>
-  <dependencies>
-    <dependency><groupId>bindery</groupId><artifactId>proto</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId></dependency>
-  </dependencies>
-  <build>
-    <plugins>
-      <plugin>
-        <!-- The manifest names the jars that hold the classes, so a class path that lists only this jar works. -->
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive><manifest><addClasspath>true</addClasspath></manifest></archive></configuration>
-      </plugin>
-    </plugins>
-  </build>
+  <description>Builds the modules below store.</description>
+  <modules>
+    <module>rocksdb</module>
+    <module>raft</module>
+  </modules>
 </project>

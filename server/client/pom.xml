@@ -48,13 +48,15 @@
             <phase>package</phase>
             <goals><goal>cmp</goal></goals>
             <configuration>
-              <oldVersions><configurationFile><path>${project.basedir}/src/baseline/a20f1645.jar</path></configurationFile></oldVersions>
+              <oldVersions><configurationFile><path>${project.basedir}/src/baseline/7cb95b32.jar</path></configurationFile></oldVersions>
               <newVersions>
                 <configurationFile><path>${project.build.directory}/${project.build.finalName}.jar</path></configurationFile>
                 <configurationFile><path>${project.basedir}/../../proto/model/target/bindery-model-${project.version}.jar</path></configurationFile>
               </newVersions>
               <parameter>
                 <includes><include>bindery.client</include><include>bindery.wire</include><include>bindery.model</include></includes>
+                <!-- 2.0.0 removes these deprecated classes. -->
+                <excludes><exclude>bindery.model.DaemonThreads</exclude><exclude>bindery.model.DevPorts</exclude><exclude>bindery.model.PortProbe</exclude></excludes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

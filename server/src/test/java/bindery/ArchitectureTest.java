@@ -42,24 +42,17 @@ import java.util.Map;
 import java.util.Timer;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Enforces the allowed dependencies between packages, and on libraries. */
 @AnalyzeClasses(packages = "bindery", importOptions = ArchitectureTest.MainClasses.class)
 @ArchTag("slow")
 final class ArchitectureTest {
-  // Released in the model package; they forward to the classes of the same name in base.
-  private static final Pattern DEPRECATED_FORWARDERS =
-      Pattern.compile(".*/bindery/model/(DaemonThreads|DevPorts|PortProbe)\\.class");
-
   /** Excludes test classes, also those in the fixture jars of other modules. */
   static final class MainClasses implements ImportOption {
     @Override
     public boolean includes(Location location) {
-      return !location.contains("/test-classes/")
-          && !location.contains("-tests.jar")
-          && !location.matches(DEPRECATED_FORWARDERS);
+      return !location.contains("/test-classes/") && !location.contains("-tests.jar");
     }
   }
 

@@ -510,25 +510,6 @@ final class DhcpServerFilesIT {
     CommandResult withMaven = runExampleWithMaven();
     assertThat(withMaven.out()).as(withMaven.err()).contains(found.out());
     assertThat(withMaven.exitCode()).isZero();
-
-    // The build has installed the artifacts in target/repository.
-    String version = program.runSuccessfully("--version").out().strip().split(" ", -1)[1];
-    for (List<Path> jars :
-        List.of(
-            List.of(
-                installedJar("bindery-client", version), installedJar("bindery-model", version)),
-            // The class path that released versions documented.
-            List.of(
-                program.lib().resolve("server-" + version + ".jar"),
-                program.lib().resolve("store-" + version + ".jar")))) {
-      String classPath =
-          Stream.concat(jars.stream(), Stream.of(directory.resolve("examples/java/target/classes")))
-              .map(path -> path.toAbsolutePath().toString())
-              .collect(Collectors.joining(":"));
-      CommandResult built =
-          execute("java", "-cp", classPath, "LinkLeases", leasequery, "2001:db8:a::1");
-      assertThat(built.out()).as(built.err()).isEqualTo(found.out());
-    }
   }
 
   // Runs the documented command outside the checkout. The local repository has Maven's plugins,
@@ -552,10 +533,5 @@ final class DhcpServerFilesIT {
             .strip()
             .replace("n1:547", leasequery);
     return execute("sh", "-c", command + " --offline -Dmaven.repo.local=" + repository);
-  }
-
-  private static Path installedJar(String artifact, String version) {
-    return Path.of(
-        "target/repository/bindery", artifact, version, artifact + "-" + version + ".jar");
   }
 }
