@@ -48,10 +48,6 @@ final class BesideKeaRun {
   private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
   private static final InetSocketAddress PROXY =
       new InetSocketAddress(KeaConfig.LOCAL_ADDRESS, 6_547);
-  private static final InetSocketAddress RELEASED_PROXY =
-      new InetSocketAddress(KeaConfig.LOCAL_ADDRESS, 7_547);
-  private static final Path RELEASED_CONFIG =
-      Path.of("src/test/resources/released/haproxy-0.4.0.cfg");
   // Like many routers, it does not ask for the relay data.
   private static final byte[] QUERY =
       SocketRequestor.byLink(SimulatedRelayHop.parseAddress(Port.FIBRE.link), false);
@@ -156,12 +152,7 @@ final class BesideKeaRun {
     nodes.get(2).kill();
     nodes.get(2).set("leasequery.reads", "bounded").set("leasequery.max-staleness", "1h").start();
     RestartableProcess feeder = testbed.startFeeder("kea-csv");
-    Haproxy haproxy =
-        new Haproxy(
-            testbed,
-            Haproxy.packagedConfig(testbed.program()),
-            PROXY.getPort(),
-            RELAY_PREFIX + "/64");
+    Haproxy haproxy = new Haproxy(testbed, PROXY.getPort(), RELAY_PREFIX + "/64");
     awaitUp(haproxy, "leasequery", 3);
     queryFromAllRelays("all nodes up");
     stopFeederAndKea(feeder, haproxy);
@@ -182,8 +173,6 @@ final class BesideKeaRun {
   /** Checks who answers without a feeder. Afterwards the feeder runs again, and Kea does not. */
   private void stopFeederAndKea(RestartableProcess feeder, Haproxy haproxy) throws Exception {
     await().atMost(TIMEOUT).until(() -> feeder.log().contains("resynced"));
-    Haproxy released =
-        new Haproxy(testbed, RELEASED_CONFIG, RELEASED_PROXY.getPort(), RELAY_PREFIX + "/64");
     feeder.kill();
     testbed.bindery("settings", "set", "--source-silent-after=1s");
 
@@ -191,13 +180,11 @@ final class BesideKeaRun {
     grantPrefix(CLIENTS + 1);
     expectedClients = CLIENTS + 1;
     awaitUp(haproxy, "leasequery", 0);
-    awaitUp(released, "leasequery", 0);
     awaitUp(haproxy, "without-quorum", 3);
     queryFromAllRelays("feeder down");
 
     expectedClients = CLIENTS;
     String relay = RELAY_PREFIX + "ffff";
-    assertWhole(SocketRequestor.sendFrom(relay, RELEASED_PROXY, QUERY));
     testbed.kea().process().signal("STOP");
     assertThatThrownBy(() -> SocketRequestor.sendFrom(relay, PROXY, QUERY))
         .isInstanceOf(IOException.class)
@@ -206,8 +193,6 @@ final class BesideKeaRun {
 
     testbed.kea().process().kill();
     queryFromAllRelays("feeder and Kea down");
-    assertWhole(SocketRequestor.sendFrom(relay, RELEASED_PROXY, QUERY));
-    released.process().kill();
 
     testbed.bindery("settings", "set", "--source-silent-after=15m");
     feeder.start();

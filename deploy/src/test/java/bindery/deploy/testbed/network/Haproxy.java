@@ -39,21 +39,16 @@ public final class Haproxy {
    * Kea.
    */
   public Haproxy(Testbed testbed) throws IOException {
-    this(testbed, packagedConfig(testbed.program()), DEFAULT_PORT, "::1");
+    this(testbed, DEFAULT_PORT, "::1");
   }
 
   /**
-   * Starts HAProxy.
+   * Starts HAProxy with the packaged configuration.
    *
    * @param listedRelays the address or prefix of the relays that may reach Kea
    */
-  public Haproxy(Testbed testbed, Path template, int port, String listedRelays) throws IOException {
-    this(
-        testbed,
-        testbed.nodes(),
-        writeConfig(testbed, template, port, listedRelays),
-        port,
-        List.of());
+  public Haproxy(Testbed testbed, int port, String listedRelays) throws IOException {
+    this(testbed, testbed.nodes(), writeConfig(testbed, port, listedRelays), port, List.of());
   }
 
   private Haproxy(Testbed testbed, List<Node> nodes, Path config, int port, List<String> wrapper) {
@@ -74,11 +69,11 @@ public final class Haproxy {
     return new Haproxy(testbed, nodes, config, Ports.STANDARD.leasequery(), host.command());
   }
 
-  private static Path writeConfig(Testbed testbed, Path template, int port, String listedRelays)
+  private static Path writeConfig(Testbed testbed, int port, String listedRelays)
       throws IOException {
     List<Node> nodes = testbed.nodes();
     String config =
-        Files.readString(template)
+        Files.readString(packagedConfig(testbed.program()))
             .replace("bind [::]:547", "bind [::]:" + port)
             .replace("src 2001:db8:ff::7", "src " + listedRelays)
             .replace("kea [::1]", "kea [" + testbed.kea().config().leasequeryHost() + "]");
@@ -97,7 +92,7 @@ public final class Haproxy {
     return node.leasequeryAddress() + source + " addr " + node.httpAddress().replace(":", " port ");
   }
 
-  public static Path packagedConfig(PackagedProgram program) {
+  private static Path packagedConfig(PackagedProgram program) {
     return program.home().resolve("etc/haproxy/haproxy.cfg");
   }
 
