@@ -32,10 +32,6 @@ public final class TimeoutQueue {
     timeoutNanos = timeout.toNanos();
   }
 
-  public Duration timeout() {
-    return Duration.ofNanos(timeoutNanos);
-  }
-
   /** Starts the timeout of a future. */
   public synchronized void add(CompletableFuture<?> future) {
     while (!oldestFirst.isEmpty() && oldestFirst.getFirst().future().isDone()) {

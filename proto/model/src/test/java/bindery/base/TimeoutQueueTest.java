@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 final class TimeoutQueueTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  private final TimeoutQueue timeouts = new TimeoutQueue(Duration.ofMillis(30));
+  private static final Duration TIMEOUT = Duration.ofMillis(30);
+
+  private final TimeoutQueue timeouts = new TimeoutQueue(TIMEOUT);
 
   private static void assertTimesOut(CompletableFuture<?> future) {
     assertThat(future)
@@ -30,8 +32,7 @@ final class TimeoutQueueTest {
       timeouts.add(unanswered);
 
       assertTimesOut(unanswered);
-      assertThat(Duration.ofNanos(System.nanoTime() - start))
-          .isGreaterThanOrEqualTo(timeouts.timeout());
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(TIMEOUT);
       assertThat(answered).isCompletedWithValue("reply");
     }
   }

@@ -112,9 +112,7 @@ final class ReplicaStatusCollector {
               self ? 0 : lastSeenMillis,
               self ? OptionalLong.of(clocks.offsetMillis()) : clocks.offsetMillis(name),
               self,
-              self
-                  ? Optional.of(parts.progress.report())
-                  : progress.filter(Progress::hasReport).map(Progress::getReport)));
+              self ? Optional.of(parts.progress.report()) : progress.map(Progress::getReport)));
     }
     return all;
   }

@@ -17,7 +17,6 @@ import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.PeerClient;
-import bindery.raft.peer.PeerMethods;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.peer.RevertDetector;
 import bindery.raft.storage.CheckpointProvider;
@@ -40,12 +39,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.Semaphore;
 import org.apache.ratis.grpc.server.GrpcServices;
-import org.apache.ratis.thirdparty.io.grpc.CallOptions;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.Server;
-import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
-import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -150,24 +145,6 @@ final class PeerServiceTest {
       assertRefused(readIndex(client, "n3"), "reached node n1 of cluster test (expected n3");
 
       assertThat(readIndex(client, "n1").join().getTerm()).isEqualTo(5);
-    }
-  }
-
-  @Test
-  void readIndex_unaryCallOfAnOlderVersion_isAnswered() {
-    serveTerm5();
-    ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", port.getPort()).usePlaintext().build();
-    try {
-      ReadIndexRequest request =
-          ReadIndexRequest.newBuilder().setCluster("test").setNode("n1").build();
-      assertThat(
-              ClientCalls.blockingUnaryCall(
-                      channel, PeerMethods.READ_INDEX, CallOptions.DEFAULT, request)
-                  .getTerm())
-          .isEqualTo(5);
-    } finally {
-      channel.shutdownNow();
     }
   }
 

@@ -78,7 +78,7 @@ public record ReplicaStatus(
    *     it has not replied within 10 s, and always present for this node
    * @param self whether it is this node
    * @param report from its last heartbeat reply, or the one that this node last published; empty if
-   *     it has never replied or runs an older version
+   *     it has never replied
    */
   public record MemberStatus(
       Member member,

@@ -32,9 +32,8 @@ import org.jspecify.annotations.Nullable;
  * real one. So each call and each reply on the Raft port has a header with the id of its sender's
  * directory. Replies matter too: Ratis takes a later term from them, and they carry checkpoints.
  *
- * <p>Version 0.6.0 and older send no such header. The id in their latest heartbeat is used instead,
- * and they are refused until the first one. A member without a recorded id is never refused,
- * because it may have joined while this node was down. Thread-safe, and never blocks.
+ * <p>A member without a recorded id is never refused, because it may have joined while this node
+ * was down. Thread-safe, and never blocks.
  */
 public final class DirectoryGate implements ServerInterceptor {
   private static final Metadata.Key<byte[]> NODE =
@@ -62,30 +61,23 @@ public final class DirectoryGate implements ServerInterceptor {
     }
   }
 
-  /**
-   * Returns whether a member that runs an older version would be refused for lack of a heartbeat.
-   */
-  public boolean needsHeartbeat(String member) {
-    return knownMembers.directoryId(member).isPresent() && !heartbeatIds.containsKey(member);
-  }
-
   /** Returns the members whose latest heartbeat came from another directory, sorted by name. */
   public List<String> refusedMembers() {
-    return heartbeatIds.keySet().stream()
-        .filter(member -> refusalOf(member, null).isPresent())
+    return heartbeatIds.entrySet().stream()
+        .filter(entry -> refusalOf(entry.getKey(), entry.getValue().toArray()).isPresent())
+        .map(Map.Entry::getKey)
         .sorted()
         .toList();
   }
 
-  private Optional<Status> refusalOf(String member, byte @Nullable [] idInHeader) {
+  private Optional<Status> refusalOf(String member, byte @Nullable [] id) {
     Optional<Bytes> recorded = knownMembers.directoryId(member);
-    Bytes id = idInHeader == null ? heartbeatIds.get(member) : Bytes.of(idInHeader);
-    if (recorded.isEmpty() || recorded.equals(Optional.ofNullable(id))) {
+    if (recorded.isEmpty() || recorded.equals(Optional.ofNullable(id).map(Bytes::of))) {
       return Optional.empty();
     }
     return refusal(
         id == null
-            ? "member %s has not yet compared the data directory of %s".formatted(node, member)
+            ? "member %s has received no data directory id from %s".formatted(node, member)
             : "member %s has recorded a different data directory for %s".formatted(node, member));
   }
 

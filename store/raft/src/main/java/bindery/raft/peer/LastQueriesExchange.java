@@ -59,11 +59,9 @@ public final class LastQueriesExchange {
 
   private static IOException explain(Throwable failure) {
     return new IOException(
-        switch (Status.fromThrowable(failure).getCode()) {
-          case UNIMPLEMENTED -> "it runs an older version of Bindery";
-          case DEADLINE_EXCEEDED -> "no reply within " + TIMEOUT.toSeconds() + " s";
-          default -> NetworkErrors.describe(FutureFailure.root(failure));
-        },
+        Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED
+            ? "no reply within " + TIMEOUT.toSeconds() + " s"
+            : NetworkErrors.describe(FutureFailure.root(failure)),
         failure);
   }
 }

@@ -43,8 +43,6 @@ public final class PeerMethods {
       method("Hello", MethodType.UNARY, HelloRequest.parser(), HelloReply.parser());
   public static final MethodDescriptor<ProposeRequest, ProposeReply> PROPOSE =
       method("Propose", MethodType.BIDI_STREAMING, ProposeRequest.parser(), ProposeReply.parser());
-  public static final MethodDescriptor<ReadIndexRequest, ReadIndexReply> READ_INDEX =
-      method("ReadIndex", MethodType.UNARY, ReadIndexRequest.parser(), ReadIndexReply.parser());
   public static final MethodDescriptor<ReadIndexRequest, ReadIndexReply> READ_INDEX_STREAM =
       method(
           "ReadIndexStream",

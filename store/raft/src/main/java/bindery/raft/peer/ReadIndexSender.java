@@ -4,27 +4,19 @@ import bindery.base.TimeoutQueue;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.peer.v1.ReadIndexRequest;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Supplier;
-import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends one member's read index requests on a {@link ReadIndexStream}, and opens a new stream when
- * that has ended.
- *
- * <p>Version 0.6.0 and older have no such stream. Such a member gets unary calls until its
- * connection is lost, which an upgrade always causes. Thread-safe, and never blocks.
+ * that has ended. Thread-safe, and never blocks.
  */
 final class ReadIndexSender {
   private final ManagedChannel channel;
   private final AtomicReference<@Nullable ReadIndexStream> current = new AtomicReference<>();
   private final AtomicLong lastNumber = new AtomicLong();
-  private final AtomicBoolean isOldVersion = new AtomicBoolean();
 
   ReadIndexSender(ManagedChannel channel) {
     this.channel = channel;
@@ -34,28 +26,12 @@ final class ReadIndexSender {
    * Sends a request.
    *
    * @param timeouts limits the wait for a reply on the stream
-   * @param unaryCall sends the same request to an old version
    */
-  CompletableFuture<ReadIndexReply> send(
-      ReadIndexRequest request,
-      TimeoutQueue timeouts,
-      Supplier<CompletableFuture<ReadIndexReply>> unaryCall) {
-    if (isOldVersion.get()) {
-      return unaryCall.get();
-    }
+  CompletableFuture<ReadIndexReply> send(ReadIndexRequest request, TimeoutQueue timeouts) {
     CompletableFuture<ReadIndexReply> reply =
         stream().send(request.toBuilder().setCall(lastNumber.incrementAndGet()).build());
     timeouts.add(reply);
-    return reply.exceptionallyCompose(
-        failure -> {
-          if (Status.fromThrowable(failure).getCode() != Status.Code.UNIMPLEMENTED) {
-            return CompletableFuture.failedFuture(failure);
-          }
-          if (isOldVersion.compareAndSet(false, true)) {
-            channel.notifyWhenStateChanged(ConnectivityState.READY, () -> isOldVersion.set(false));
-          }
-          return unaryCall.get();
-        });
+    return reply;
   }
 
   // Takes no lock, because gRPC may run other calls' callbacks while it starts a call.

@@ -11,12 +11,10 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallExecutorSupplier;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusException;
-import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the other members' read index requests, on a stream or in the unary call of version 0.6.0
- * and older.
+ * Answers the other members' read index requests, which each of them sends on a stream.
  *
  * <p>A stream is served on its network thread, so nothing here may block. It is closed at the first
  * request that cannot be answered, and its sender then opens another or uses a logged barrier. The
@@ -46,15 +44,6 @@ public final class ReadIndexService implements ServerCallExecutorSupplier {
   public <Q, R> @Nullable Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
     String method = call.getMethodDescriptor().getFullMethodName();
     return method.equals(PeerMethods.READ_INDEX_STREAM.getFullMethodName()) ? Runnable::run : null;
-  }
-
-  public void answerOnce(ReadIndexRequest request, StreamObserver<ReadIndexReply> reply) {
-    try {
-      reply.onNext(answer(request));
-      reply.onCompleted();
-    } catch (StatusException e) {
-      reply.onError(e);
-    }
   }
 
   public ServerCall.Listener<ReadIndexRequest> openStream(

@@ -34,7 +34,7 @@ public record CommandLimits(int levelSupported) {
 
   /**
    * Returns why a command is refused for its level or its write amplification, or empty if it is
-   * valid. Also used for forwarded commands, since older versions do not check the amplification.
+   * valid. The leader also checks forwarded commands with it.
    */
   Optional<String> checkRules(Command command) {
     if (command.getLevel() > levelSupported) {

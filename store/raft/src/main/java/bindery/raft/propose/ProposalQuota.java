@@ -32,7 +32,7 @@ final class ProposalQuota {
   /** How long the speed of followers is measured before one is found too slow. */
   static final Duration PERIOD = Duration.ofSeconds(5);
 
-  // A full batch of a feeder fits, or two of an older feeder.
+  // A full batch of a feeder fits.
   static final long WINDOW_BYTES_MIN = 128 << 10;
   private static final long WINDOW_BYTES_MAX = 8 << 20;
   private static final double RATE_NANOS = 1e9;

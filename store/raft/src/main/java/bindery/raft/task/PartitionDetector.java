@@ -34,8 +34,7 @@ final class PartitionDetector {
   private long transferNanos;
 
   /**
-   * Returns whether a voter is better connected than the leader. A voter of an older version
-   * reports no connections, so it never is.
+   * Returns whether a voter is better connected than the leader.
    *
    * @param leaderConnections the number of other voters that the leader is connected to
    */

@@ -34,13 +34,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Tests the gate of n1, which has recorded directory 2 for n2. A node without a gate stands for
- * version 0.6.0.
- */
+/** Tests the gate of n1, which has recorded directory 2 for n2. */
 final class DirectoryGateTest {
   private static final String REFUSED = "n1 has recorded a different data directory for n2";
-  private static final String UNSEEN = "n1 has not yet compared the data directory of n2";
   private static final long TERM = 7;
 
   private final AtomicInteger handled = new AtomicInteger();
@@ -76,22 +72,10 @@ final class DirectoryGateTest {
   }
 
   @Test
-  void calls_olderVersion_followItsLatestHeartbeat() throws Exception {
-    assertThat(gate.needsHeartbeat("n2")).isTrue();
-    assertOlderVersionIsRefused(UNSEEN);
-    assertThat(gate.refusedMembers()).isEmpty();
-
-    gate.onHeartbeat(identity("n2", 9));
-    assertOlderVersionIsRefused(REFUSED);
-    assertThat(gate.refusedMembers()).containsExactly("n2");
-
+  void calls_withoutADirectoryId_areRefusedDespiteAHeartbeat() {
+    String reason = "n1 has received no data directory id from n2";
     gate.onHeartbeat(identity("n2", 2));
-    assertThat(vote("n2", List.of(), "n1", List.of(gate))).isEqualTo(TERM);
-    assertThat(vote("n1", List.of(gate.forCallsTo("n2")), "n2", List.of())).isEqualTo(TERM);
-    assertThat(gate.refusedMembers()).isEmpty();
-  }
 
-  private void assertOlderVersionIsRefused(String reason) {
     assertThatThrownBy(() -> vote("n2", List.of(), "n1", List.of(gate)))
         .hasMessageContaining(reason);
     assertThatThrownBy(() -> vote("n1", List.of(gate.forCallsTo("n2")), "n2", List.of()))
@@ -99,9 +83,19 @@ final class DirectoryGateTest {
   }
 
   @Test
+  void refusedMembers_followTheLatestHeartbeat() {
+    assertThat(gate.refusedMembers()).isEmpty();
+
+    gate.onHeartbeat(identity("n2", 9));
+    assertThat(gate.refusedMembers()).containsExactly("n2");
+
+    gate.onHeartbeat(identity("n2", 2));
+    assertThat(gate.refusedMembers()).isEmpty();
+  }
+
+  @Test
   void calls_memberWithoutARecord_pass() throws Exception {
     DirectoryGate n4 = otherGate("n4", 4);
-    assertThat(gate.needsHeartbeat("n4")).isFalse();
     assertThat(vote("n4", List.of(n4.forCallsTo("n1")), "n1", List.of(gate))).isEqualTo(TERM);
     assertThat(vote("n4", List.of(), "n1", List.of(gate))).isEqualTo(TERM);
     assertThat(vote("n1", List.of(gate.forCallsTo("n4")), "n4", List.of())).isEqualTo(TERM);

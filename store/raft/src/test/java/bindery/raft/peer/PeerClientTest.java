@@ -3,11 +3,8 @@ package bindery.raft.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
-import bindery.peer.v1.Identity;
-import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import bindery.raft.BlackholePort;
@@ -19,12 +16,10 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.grpc.Server;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientResponseObserver;
@@ -34,13 +29,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the peer client against fake members. */
 final class PeerClientTest {
-  private static final OpenCheckpoint REQUEST =
-      OpenCheckpoint.newBuilder().setIdentity(Identity.newBuilder().setNode("n1")).build();
-
-  /** Starts a fake member on loopback with the given heartbeat and checkpoint handlers. */
-  private static Server member(
-      ServerCalls.UnaryMethod<HelloRequest, HelloReply> heartbeatHandler,
-      ServerCalls.UnaryMethod<OpenCheckpoint, Checkpoint> checkpointHandler)
+  /** Starts a fake member on loopback with the given heartbeat handler. */
+  private static Server member(ServerCalls.UnaryMethod<HelloRequest, HelloReply> heartbeatHandler)
       throws IOException {
     return NettyServerBuilder.forAddress(loopback(0))
         .addService(
@@ -48,8 +38,6 @@ final class PeerClientTest {
                 .addMethod(PeerMethods.HELLO, ServerCalls.asyncUnaryCall(heartbeatHandler))
                 .addMethod(
                     PeerMethods.PROPOSE, ServerCalls.asyncBidiStreamingCall(ProposalResponder::new))
-                .addMethod(
-                    PeerMethods.OPEN_CHECKPOINT, ServerCalls.asyncUnaryCall(checkpointHandler))
                 .build())
         .build()
         .start();
@@ -64,10 +52,6 @@ final class PeerClientTest {
     reply.onCompleted();
   }
 
-  private static void refuse(OpenCheckpoint request, StreamObserver<Checkpoint> reply) {
-    reply.onError(Status.UNIMPLEMENTED.asRuntimeException());
-  }
-
   private static boolean isAnswered(PeerClient client) {
     return client
         .heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMillis(100))
@@ -78,17 +62,13 @@ final class PeerClientTest {
   // A firewall drops packets to the host's first address; the second one works.
   @Test
   void heartbeat_firstAddressDropsPackets_usesTheSecond() throws Exception {
-    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    Server member = member(PeerClientTest::answer);
     try (BlackholePort filtered = new BlackholePort();
         FakeNameResolver host =
             new FakeNameResolver(
                 "filtered-first", loopback(filtered.port()), loopback(member.getPort()));
         PeerClient client =
-            new PeerClient(
-                host.target(),
-                PeerSecurity.PLAINTEXT,
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(1))) {
+            new PeerClient(host.target(), PeerSecurity.PLAINTEXT, Duration.ofSeconds(1))) {
       await().until(() -> isAnswered(client));
     } finally {
       member.shutdownNow();
@@ -98,17 +78,13 @@ final class PeerClientTest {
   // Heartbeats that time out together must not use up the time that each address has to connect.
   @Test
   void heartbeat_manyOverlapping_stillReachesTheSecondAddress() throws Exception {
-    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    Server member = member(PeerClientTest::answer);
     try (BlackholePort filtered = new BlackholePort();
         FakeNameResolver host =
             new FakeNameResolver(
                 "overlapping", loopback(filtered.port()), loopback(member.getPort()));
         PeerClient client =
-            new PeerClient(
-                host.target(),
-                PeerSecurity.PLAINTEXT,
-                Duration.ofSeconds(10),
-                Duration.ofSeconds(1))) {
+            new PeerClient(host.target(), PeerSecurity.PLAINTEXT, Duration.ofSeconds(1))) {
       await()
           .until(
               () -> {
@@ -128,8 +104,8 @@ final class PeerClientTest {
 
   @Test
   void heartbeat_memberMovedAndOldConnectionHangs_resolvesNameAgain() throws Exception {
-    Server before = member((request, reply) -> {}, PeerClientTest::refuse);
-    Server after = member(PeerClientTest::answer, PeerClientTest::refuse);
+    Server before = member((request, reply) -> {});
+    Server after = member(PeerClientTest::answer);
     try (FakeNameResolver host = new FakeNameResolver("moved", loopback(before.getPort()));
         PeerClient client = new PeerClient(host.target(), PeerSecurity.PLAINTEXT)) {
       await().until(() -> !isAnswered(client) && client.isConnected());
@@ -143,7 +119,7 @@ final class PeerClientTest {
 
   @Test
   void propose_connectionStopsResponding_failsTheStream() throws Exception {
-    Server member = member((request, reply) -> {}, PeerClientTest::refuse);
+    Server member = member((request, reply) -> {});
     try (PeerClient client =
         new PeerClient("127.0.0.1:" + member.getPort(), PeerSecurity.PLAINTEXT)) {
       Proposals proposals = new Proposals();
@@ -160,7 +136,7 @@ final class PeerClientTest {
   // On a slow line, heartbeats wait behind the proposals.
   @Test
   void propose_heartbeatsTimeOutButProposalsAreAnswered_keepsTheStream() throws Exception {
-    Server member = member((request, reply) -> {}, PeerClientTest::refuse);
+    Server member = member((request, reply) -> {});
     try (PeerClient client =
         new PeerClient("127.0.0.1:" + member.getPort(), PeerSecurity.PLAINTEXT)) {
       Proposals proposals = new Proposals();
@@ -223,7 +199,7 @@ final class PeerClientTest {
   // The kernel accepts connections for a frozen process.
   @Test
   void heartbeat_addressAcceptsButNeverResponds_eventuallyReconnects() throws Exception {
-    Server member = member(PeerClientTest::answer, PeerClientTest::refuse);
+    Server member = member(PeerClientTest::answer);
     try (ServerSocket frozen = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         FakeNameResolver host = new FakeNameResolver("frozen", loopback(frozen.getLocalPort()));
         PeerClient client = new PeerClient(host.target(), PeerSecurity.PLAINTEXT)) {
@@ -232,43 +208,6 @@ final class PeerClientTest {
       await().until(() -> isAnswered(client));
     } finally {
       member.shutdownNow();
-    }
-  }
-
-  // Earlier versions close a connection that carries only pings for 90 s.
-  @Test
-  void openCheckpoint_slowCheckpoint_sendsHeartbeatsMeanwhile() throws Exception {
-    CountDownLatch heartbeats = new CountDownLatch(3);
-    Server member =
-        member(
-            (request, reply) -> {
-              assertThat(request.getIdentity()).isEqualTo(REQUEST.getIdentity());
-              heartbeats.countDown();
-              reply.onNext(HelloReply.getDefaultInstance());
-              reply.onCompleted();
-            },
-            (request, reply) -> {
-              boolean gotHeartbeats = awaitLatch(heartbeats);
-              reply.onNext(Checkpoint.newBuilder().setId(gotHeartbeats ? 7 : 0).build());
-              reply.onCompleted();
-            });
-    try (PeerClient client =
-        new PeerClient(
-            "127.0.0.1:" + member.getPort(),
-            PeerSecurity.PLAINTEXT,
-            Duration.ofMillis(10),
-            Duration.ofSeconds(30))) {
-      assertThat(client.openCheckpoint(REQUEST).getId()).isEqualTo(7);
-    } finally {
-      member.shutdownNow();
-    }
-  }
-
-  private static boolean awaitLatch(CountDownLatch latch) {
-    try {
-      return latch.await(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (InterruptedException e) {
-      throw new IllegalStateException(e);
     }
   }
 }

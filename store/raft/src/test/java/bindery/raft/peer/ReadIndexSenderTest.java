@@ -4,13 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.TimeoutQueue;
-import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.peer.v1.ReadIndexRequest;
-import bindery.raft.FakeNameResolver;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
@@ -20,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class ReadIndexSenderTest {
   private static final Duration LONG = Duration.ofMinutes(1);
 
-  @AutoClose private final ScriptedMember member = new ScriptedMember(/* hasStreams= */ true);
+  @AutoClose private final ScriptedMember member = new ScriptedMember();
 
   @AutoClose
   private final PeerClient client = new PeerClient(member.address(), PeerSecurity.PLAINTEXT);
@@ -95,34 +91,5 @@ final class ReadIndexSenderTest {
 
     assertThat(reply).failsWithin(LONG.dividedBy(2));
     await().until(() -> member.cancelledStreams() == 1);
-  }
-
-  @Test
-  void send_olderVersion_usesUnaryCallsUntilItIsUpgraded() throws IOException {
-    try (ScriptedMember old = new ScriptedMember(/* hasStreams= */ false);
-        FakeNameResolver host = new FakeNameResolver("upgraded", loopback(old));
-        PeerClient sender = new PeerClient(host.target(), PeerSecurity.PLAINTEXT)) {
-      for (int term = 1; term <= 2; term++) {
-        CompletableFuture<ReadIndexReply> reply = send(sender, LONG);
-        ScriptedMember.Received unary = old.next();
-        unary.reply(term(term));
-        unary.replies().onCompleted();
-        assertTerm(reply, term);
-      }
-      host.moveTo(loopback(member));
-      old.stop();
-
-      await()
-          .until(
-              () -> {
-                var unused = sender.heartbeat(HelloRequest.getDefaultInstance(), LONG);
-                send(sender, Duration.ofMillis(100)).exceptionally(failure -> term(0)).join();
-                return member.streams() > 0;
-              });
-    }
-  }
-
-  private static InetSocketAddress loopback(ScriptedMember listener) {
-    return new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.port());
   }
 }

@@ -23,7 +23,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
 /** Plays a member on loopback that replies to read index requests only when the test says so. */
 public final class ScriptedMember implements AutoCloseable {
-  /** A request, and the stream or unary call that carried it. */
+  /** A request, and the stream that carried it. */
   public record Received(ReadIndexRequest request, StreamObserver<ReadIndexReply> replies) {
     public void reply(ReadIndexReply reply) {
       replies.onNext(reply.toBuilder().setCall(request.getCall()).build());
@@ -35,18 +35,12 @@ public final class ScriptedMember implements AutoCloseable {
   private final AtomicInteger cancelledStreams = new AtomicInteger();
   private final Server server;
 
-  /** Starts a member. Without streams, it has only the unary call of version 0.6.0. */
-  public ScriptedMember(boolean hasStreams) throws IOException {
+  public ScriptedMember() throws IOException {
     ServerServiceDefinition.Builder service =
         ServerServiceDefinition.builder(PeerMethods.SERVICE)
             .addMethod(
-                PeerMethods.READ_INDEX,
-                ServerCalls.asyncUnaryCall(
-                    (request, reply) -> received.add(new Received(request, reply))));
-    if (hasStreams) {
-      service.addMethod(
-          PeerMethods.READ_INDEX_STREAM, ServerCalls.asyncBidiStreamingCall(this::openStream));
-    }
+                PeerMethods.READ_INDEX_STREAM,
+                ServerCalls.asyncBidiStreamingCall(this::openStream));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(service.build())
@@ -108,10 +102,6 @@ public final class ScriptedMember implements AutoCloseable {
 
   @Override
   public void close() {
-    stop();
-  }
-
-  void stop() {
     server.shutdownNow();
     await().until(server::isTerminated);
   }

@@ -31,7 +31,7 @@ final class ReadIndexTest {
           .build();
   private static final ReadIndexReply DEPOSED = ReadIndexReply.newBuilder().setTerm(2).build();
 
-  @AutoClose private final ScriptedMember leader = new ScriptedMember(/* hasStreams= */ true);
+  @AutoClose private final ScriptedMember leader = new ScriptedMember();
 
   @AutoClose
   private final Peers peers =

@@ -45,11 +45,6 @@ final class PartitionDetectorTest {
   }
 
   @Test
-  void isBetterConnected_olderVersionWithoutTheField_isFalse() {
-    assertThat(PartitionDetector.isBetterConnected(Progress.getDefaultInstance(), 0, 2)).isFalse();
-  }
-
-  @Test
   void observe_occasionalLateHeartbeat_neverTransfers() {
     assertThat(transfers(0, 600, second -> second % 5 == 0 ? Set.of() : Set.of("n3"))).isEmpty();
   }
