@@ -115,8 +115,7 @@ final class BackgroundTasksTest {
   @Test
   @Tag("slow")
   void tailer_everyTaskThrows_keepsFeedingUntilItsStreamLosesATimer() throws Exception {
-    Set<String> tasks =
-        Set.of("feed-progress", "cluster-level", "kea-links", "kea-probe", "source-changes");
+    Set<String> tasks = Set.of("feed-progress", "kea-links", "kea-probe", "source-changes");
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         BackgroundRunner thread = new BackgroundRunner("tailer")) {

@@ -274,17 +274,13 @@ final class DelegationSyncTest {
     return calls.stream().filter(call -> call.startsWith("complete")).count();
   }
 
-  // Older nodes count a subscription against the connections of bulk queries.
-  @ParameterizedTest(name = "older node: {0}")
-  @ValueSource(booleans = {false, true})
-  void servers_withTooFewConnections_arePolled(boolean isOlder, @TempDir Path directory)
-      throws IOException {
+  @Test
+  void servers_withTooFewConnections_arePolled(@TempDir Path directory) throws IOException {
     try (QueryStoreFixture store =
             oneLink(directory)
                 .link("servers", List.of("2001:db8:ff::/64"), List.of("3fff:0:1::/48"));
         ActiveServersFixture servers = new ActiveServersFixture(store, 1, 1);
-        OneConnectionProxy proxy = new OneConnectionProxy(servers.addresses().get(0));
-        RunningSync running = startSync(isOlder ? List.of(proxy.address()) : servers.addresses())) {
+        RunningSync running = startSync(servers.addresses())) {
       await().until(() -> running.sync().subscribedCount() == 1);
 
       store

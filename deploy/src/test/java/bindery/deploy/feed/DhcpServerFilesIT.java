@@ -210,9 +210,6 @@ final class DhcpServerFilesIT {
           .contains(file + ":" + line, "history is unknown", "reload the feeder");
 
       feeder.stop();
-      if (kind.equals("dhcpd")) { // the feeder of 0.8.0 would never clear the finding
-        assertThat(rowWarnings(source)).isEmpty();
-      }
       feeder.start();
       feeder.awaitLog("event=resync_incomplete");
       await().atMost(TIMEOUT).until(() -> !rowWarnings(source).isEmpty());

@@ -43,26 +43,33 @@ public final class FeederNameGuard {
   private final LongSupplier random;
   private final long host;
 
-  @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
+  @GuardedBy("this")
+  private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
-  @GuardedBy("this") private NameState state = NameState.STARTING;
+  @GuardedBy("this")
+  private NameState state = NameState.STARTING;
 
-  @GuardedBy("this") private RivalObserver rival = new RivalObserver();
+  @GuardedBy("this")
+  private RivalObserver rival = new RivalObserver();
 
-  @GuardedBy("this") private long instance;
+  @GuardedBy("this")
+  private long instance;
 
-  @GuardedBy("this") private long waitStartNanos;
+  @GuardedBy("this")
+  private long waitStartNanos;
 
-  @GuardedBy("this") private boolean missesLeases;
+  @GuardedBy("this")
+  private boolean missesLeases;
 
   // Set from a takeover by moved clients until the name is lost. The rival then stands by.
-  @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
+  @GuardedBy("this")
+  private OptionalLong replacesInstance = OptionalLong.empty();
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
    *
-   * @param missingSince the time from which the server's grants may not have been fed. Empty from
-   *     level 10 on, where the cluster records that itself
+   * @param missingSince the time from which the server's grants may not have been fed. Empty if the
+   *     cluster has offered this feeder a guest name, because it then records that itself
    */
   public record Takeover(Optional<Instant> missingSince) {}
 
@@ -126,7 +133,8 @@ public final class FeederNameGuard {
         new Claim(id, takesOver ? Optional.of(new Takeover(missingSince())) : Optional.empty()));
   }
 
-  @GuardedBy("this") private Optional<Instant> missingSince() {
+  @GuardedBy("this")
+  private Optional<Instant> missingSince() {
     if (!rival.isLongRunning() || rival.last().hasGuest()) {
       return Optional.empty();
     }
@@ -243,11 +251,12 @@ public final class FeederNameGuard {
   }
 
   private synchronized void onCheckFailed(ApiException failure) throws ApiException {
-    // An older node lacks this call. Any other refusal is reported by the write that follows.
+    // A refusal is permanent, as for a certificate of another source. The write that follows
+    // reports it.
     if (failure.kind() == Kind.REFUSED
         && !failure.isUnauthenticated()
         && !(state.hasRival() && rival.hasObserved())) {
-      fire(Event.CHECK_UNSUPPORTED);
+      fire(Event.CHECK_REFUSED);
     }
     if (!state.holdsName()) {
       rival.onCheckFailed(scheduler.nanoTime());
@@ -279,7 +288,8 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this") private void onTakingOver(Event cause) {
+  @GuardedBy("this")
+  private void onTakingOver(Event cause) {
     if (cause == Event.CLIENTS_MOVED) {
       replacesInstance = OptionalLong.of(rival.last().getInstance());
       LOG.warn(
@@ -291,7 +301,8 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this") private String rivalAddress() {
+  @GuardedBy("this")
+  private String rivalAddress() {
     return rival.last().getAddress().isEmpty() ? "an unknown address" : rival.last().getAddress();
   }
 
@@ -300,7 +311,7 @@ public final class FeederNameGuard {
    *
    * @param wasOpen whether the failed stream had a session
    * @throws ApiException the given failure, if no other session caused it, no higher epoch exists,
-   *     or the node is too old to say whether that session is open
+   *     or the node refuses to say whether that session is open
    */
   void awaitName(ApiException failure, boolean wasOpen) throws ApiException, InterruptedException {
     if (!(wasOpen || SessionErrors.isNameInUse(failure) || SessionErrors.hasHeldEpoch(failure))) {

@@ -8,7 +8,7 @@ import java.util.Set;
  * {@link FeederNameGuard} runs this state machine, and {@link RivalObserver} supplies its events.
  *
  * <p>The <i>rival</i> is another program that has the name. Beside a long-running rival, the feeder
- * is a guest. Otherwise, and below cluster level 10, it sends nothing.
+ * is a guest. Otherwise it sends nothing.
  *
  * <p>There are two known limits. A clone of a running VM, with its memory, can take the name. And
  * nodes offer a new guest name only while the source has fewer than 125 feeders and guests. Beyond
@@ -32,7 +32,7 @@ enum NameState {
   /** The feeder has won against a rival, and has not opened its session yet. */
   TAKING_OVER,
   OWNER,
-  /** The node is too old to say who has the name, so the feeder uses it. */
+  /** The node has refused the check, so the feeder uses the name and reports any failure. */
   UNCHECKED;
 
   /** Names what can change the state. The events of one check apply in this order. */
@@ -57,7 +57,7 @@ enum NameState {
     OPENED,
     OPEN_REFUSED,
     FENCED,
-    CHECK_UNSUPPORTED
+    CHECK_REFUSED
   }
 
   private record Transition(Set<NameState> from, Event event, NameState to) {}
@@ -72,8 +72,8 @@ enum NameState {
           new Transition(UNDECIDED, Event.NAME_FREE, OWNER),
           new Transition(UNDECIDED, Event.RIVAL_ANSWERS, OVERLAPPING),
           new Transition(UNDECIDED, Event.OPEN_REFUSED, REFUSED),
-          new Transition(UNDECIDED, Event.CHECK_UNSUPPORTED, UNCHECKED),
-          new Transition(Set.of(DISPLACED), Event.CHECK_UNSUPPORTED, UNCHECKED),
+          new Transition(UNDECIDED, Event.CHECK_REFUSED, UNCHECKED),
+          new Transition(Set.of(DISPLACED), Event.CHECK_REFUSED, UNCHECKED),
           new Transition(Set.of(DISPLACED), Event.RIVAL_TOOK_OVER, STANDBY),
           new Transition(Set.of(DISPLACED), Event.RIVAL_IS_PACKAGED, OVERLAPPING),
           new Transition(Set.of(OVERLAPPING), Event.OVERLAP_ENDED, STANDBY),

@@ -76,7 +76,7 @@ final class RivalObserver {
               case CLIENTS_MOVED ->
                   (hasLeft || isIdle) && other.getGuest().getMovedClients() >= CLIENTS_MIN;
               case RIVAL_LEFT -> hasLeft;
-              case OWN_SESSION, RELOADED, OPENED, OPEN_REFUSED, FENCED, CHECK_UNSUPPORTED -> false;
+              case OWN_SESSION, RELOADED, OPENED, OPEN_REFUSED, FENCED, CHECK_REFUSED -> false;
             });
     return events;
   }

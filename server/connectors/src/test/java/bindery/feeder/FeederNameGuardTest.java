@@ -164,7 +164,7 @@ final class FeederNameGuardTest {
   }
 
   @Test
-  void olderNode_allowsWritesAndKeepsFencingFatal() throws Exception {
+  void refusedCheck_allowsWritesAndKeepsFencingFatal() throws Exception {
     failure = Kind.REFUSED;
     assertThat(guard.mayWrite()).isTrue();
     ApiException fenced = new ApiException(Kind.FENCED, "fenced");

@@ -155,7 +155,7 @@ final class TakeoverByGrantsTest {
   }
 
   @Test
-  void olderLevel_needsAReload_andTheFeederReportsTheGap() throws Exception {
+  void withoutAGuestName_needsAReload_andTheFeederReportsTheGap() throws Exception {
     Instant lastGrant = Instant.ofEpochSecond(other.getGrants().getNewestCltt());
     other.setState(SessionState.CLOSED).clearGrants().clearGuest();
     assertThat(takesOverAfter(HOUR)).isEqualTo(NEVER);
@@ -168,7 +168,7 @@ final class TakeoverByGrantsTest {
   }
 
   @Test
-  void importAndSessionAtAnOlderNode_areNotDisplaced() throws Exception {
+  void importAndSessionWithUnknownGrants_areNotDisplaced() throws Exception {
     serve(10);
 
     other.setLongRunning(false);

@@ -6,6 +6,7 @@ import bindery.v1.AdminGrpc;
 import bindery.v1.Alive;
 import bindery.v1.Batch;
 import bindery.v1.Conflict;
+import bindery.v1.Coverage;
 import bindery.v1.DeleteLinkRequest;
 import bindery.v1.DeleteLinkResponse;
 import bindery.v1.EndSync;
@@ -56,44 +57,59 @@ import java.util.function.Function;
  * resyncs. Tests can delay acknowledgements, simulate a restore or fence the feeder.
  */
 public final class FakeCluster implements AutoCloseable {
-  @GuardedBy("this") private long highestLagMillis = -1;
+  @GuardedBy("this")
+  private long highestLagMillis = -1;
 
-  @GuardedBy("this") private final FakeLeaseStore leases = new FakeLeaseStore();
+  @GuardedBy("this")
+  private final FakeLeaseStore leases = new FakeLeaseStore();
 
-  @GuardedBy("this") private final List<Item> items = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Item> items = new ArrayList<>();
 
-  @GuardedBy("this") private final List<Open> opens = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Open> opens = new ArrayList<>();
 
-  @GuardedBy("this") private final List<Integer> syncPermilles = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<Integer> syncPermilles = new ArrayList<>();
 
-  @GuardedBy("this") private final Map<String, Link> links = new TreeMap<>();
+  @GuardedBy("this")
+  private final Map<String, Link> links = new TreeMap<>();
 
-  @GuardedBy("this") private boolean mayDelete = true;
+  @GuardedBy("this")
+  private boolean mayDelete = true;
 
-  @GuardedBy("this") private Function<Link, Optional<String>> linkValidator = link -> Optional.empty();
+  @GuardedBy("this")
+  private Function<Link, Optional<String>> linkValidator = link -> Optional.empty();
 
-  @GuardedBy("this") private final Deque<Runnable> acks = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Runnable> acks = new ArrayDeque<>();
 
-  @GuardedBy("this") private final List<StreamObserver<FeedResponse>> streams = new ArrayList<>();
+  @GuardedBy("this")
+  private final List<StreamObserver<FeedResponse>> streams = new ArrayList<>();
 
-  @GuardedBy("this") private boolean areAcksPaused;
+  @GuardedBy("this")
+  private boolean areAcksPaused;
 
-  @GuardedBy("this") private boolean isLosingRejection;
+  @GuardedBy("this")
+  private boolean isLosingRejection;
 
   private volatile boolean isOverLimit;
 
-  @GuardedBy("this") private long epoch;
+  @GuardedBy("this")
+  private long epoch;
 
-  @GuardedBy("this") private long lastSequence;
+  @GuardedBy("this")
+  private long lastSequence;
 
-  @GuardedBy("this") private long sourceClockMillis;
+  @GuardedBy("this")
+  private long sourceClockMillis;
 
-  @GuardedBy("this") private ByteString incarnation = ByteString.copyFromUtf8("the first of them");
+  @GuardedBy("this")
+  private ByteString incarnation = ByteString.copyFromUtf8("the first of them");
 
   private final Server server;
   private final AtomicInteger refusedStreams = new AtomicInteger();
   private volatile Status refusal = Status.OK;
-  private volatile int level;
 
   public FakeCluster() throws IOException {
     server =
@@ -114,9 +130,13 @@ public final class FakeCluster implements AutoCloseable {
     return leases.activeLeases();
   }
 
-  /** Returns all items received, in order. */
+  /** Returns the items received, in order, except the coverage that feeders send periodically. */
   public synchronized List<Item> items() {
-    return List.copyOf(items);
+    return items.stream().filter(item -> !item.hasCoverage()).toList();
+  }
+
+  public synchronized List<Coverage> coverage() {
+    return items.stream().filter(Item::hasCoverage).map(Item::getCoverage).toList();
   }
 
   public synchronized long exchanges() {
@@ -223,10 +243,6 @@ public final class FakeCluster implements AutoCloseable {
     closeStreams(Status.UNAVAILABLE);
   }
 
-  public void setLevel(int newLevel) {
-    level = newLevel;
-  }
-
   public void accept() {
     refusal = Status.OK;
   }
@@ -258,7 +274,8 @@ public final class FakeCluster implements AutoCloseable {
     lastSequence = 5;
   }
 
-  @GuardedBy("this") private void closeStreams(Status status) {
+  @GuardedBy("this")
+  private void closeStreams(Status status) {
     streams.forEach(stream -> stream.onError(status.asRuntimeException()));
     streams.clear();
     acks.clear();
@@ -351,7 +368,8 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private Outcome apply(Item item) {
+  @GuardedBy("this")
+  private Outcome apply(Item item) {
     if (item.hasBeginSync()) {
       leases.beginSync();
     } else if (item.hasEndSync()) {
@@ -465,7 +483,6 @@ public final class FakeCluster implements AutoCloseable {
     public void status(StatusRequest request, StreamObserver<StatusResponse> response) {
       response.onNext(
           StatusResponse.newBuilder()
-              .setLevel(level)
               .setLeader("n1")
               .putSettings("source-silent-after", "1s")
               .build());

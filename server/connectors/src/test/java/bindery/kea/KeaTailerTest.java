@@ -338,7 +338,6 @@ final class KeaTailerTest extends TailerTestBase {
 
   @Test
   void idleTailer_thatCannotConfirmHistory_stillSendsItsClock() {
-    cluster.setLevel(6);
     var unused = new RunningTailer(options(false)).awaitCaughtUp();
     long idleSince = System.currentTimeMillis();
     await().until(() -> System.currentTimeMillis() > idleSince);
@@ -346,10 +345,7 @@ final class KeaTailerTest extends TailerTestBase {
 
     await().atMost(Duration.ofSeconds(60)).until(() -> cluster.sourceClockMillis() > idleSince);
 
-    assertThat(cluster.items())
-        .allMatch(
-            item ->
-                item.hasCoverage()
-                    && item.getCoverage().getSince() == item.getCoverage().getUntil());
+    assertThat(cluster.items()).isEmpty();
+    assertThat(cluster.coverage()).allMatch(times -> times.getSince() == times.getUntil());
   }
 }

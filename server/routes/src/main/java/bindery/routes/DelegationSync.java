@@ -1,7 +1,6 @@
 package bindery.routes;
 
 import bindery.client.QueryResult;
-import bindery.client.QueryResult.Outcome;
 import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
@@ -38,9 +37,6 @@ final class DelegationSync implements AutoCloseable {
   private static final int DOUBLINGS_MAX = 10;
   private static final int LOGGED_LINKS_MAX = 10;
 
-  // After this many failed rounds with subscriptions open, the subscriptions are closed.
-  private static final int BLOCKED_ROUNDS_MAX = 2;
-
   private final RouteOptions options;
   private final Supplier<InterfaceSnapshot> interfaces;
   private final DelegationReceiver receiver;
@@ -56,7 +52,6 @@ final class DelegationSync implements AutoCloseable {
   private boolean hasBaseTime;
   private boolean canSubscribe;
   private int failures;
-  private int blockedRounds;
   private String mode = "";
   private long resyncNanos;
   private long retryNanos;
@@ -191,10 +186,8 @@ final class DelegationSync implements AutoCloseable {
     if (round.answered.isEmpty()) {
       // Without an answer no subscription can start; the next poll tries again.
       canSubscribe = false;
-      freeConnections(round);
       return;
     }
-    blockedRounds = 0;
     hasBaseTime = round.baseTime().isPresent();
     canSubscribe = hasBaseTime;
     if (hasBaseTime && round.isFull) {
@@ -280,23 +273,6 @@ final class DelegationSync implements AutoCloseable {
     }
     if (round.isFull && !round.answered.isEmpty()) {
       receiver.removeMissing(subjects.coverage(interfaces.get(), options.device()), isFullScope);
-    }
-  }
-
-  // Older nodes count subscriptions against the connections of bulk queries.
-  private void freeConnections(Round round) {
-    boolean isRefused =
-        round.failure().filter(result -> result.outcome() == Outcome.REFUSED).isPresent();
-    if (!isRefused
-        && subscriptions.subscribedCount() > 0
-        && ++blockedRounds >= BLOCKED_ROUNDS_MAX) {
-      LOG.warn(
-          "event=changes_given_up bulk queries keep failing on all servers while subscriptions are"
-              + " open; closing the subscriptions and polling for one hour. Older nodes count"
-              + " subscriptions against max-connections-per-requestor: upgrade them or raise that"
-              + " option. Otherwise, check the servers' logs");
-      subscriptions.suspend();
-      blockedRounds = 0;
     }
   }
 

@@ -47,20 +47,24 @@ final class RelaySubscriptions implements AutoCloseable {
   private final ScopeFilter filter;
   private final DelegationReceiver receiver;
 
-  @GuardedBy("this") private final Map<Optional<QuerySubject>, Stream> streams = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Optional<QuerySubject>, Stream> streams = new HashMap<>();
 
   // When each subscription was last refused.
-  @GuardedBy("this") private final Map<Optional<QuerySubject>, Long> refusals = new HashMap<>();
+  @GuardedBy("this")
+  private final Map<Optional<QuerySubject>, Long> refusals = new HashMap<>();
 
-  @GuardedBy("this") private Set<QuerySubject> subjects = Set.of();
+  @GuardedBy("this")
+  private Set<QuerySubject> subjects = Set.of();
 
-  @GuardedBy("this") private boolean isShared;
+  @GuardedBy("this")
+  private boolean isShared;
 
-  @GuardedBy("this") private @Nullable Long suspendedNanos;
+  @GuardedBy("this")
+  private String lastError = "the subscription is not established yet";
 
-  @GuardedBy("this") private String lastError = "the subscription is not established yet";
-
-  @GuardedBy("this") private boolean isClosed;
+  @GuardedBy("this")
+  private boolean isClosed;
 
   /**
    * Creates an instance without subscriptions.
@@ -80,8 +84,8 @@ final class RelaySubscriptions implements AutoCloseable {
     this.receiver = receiver;
   }
 
-  private static boolean isRecent(@Nullable Long nanos) {
-    return nanos != null && System.nanoTime() - nanos < REFUSAL_BACKOFF_NANOS;
+  private static boolean isRecent(long nanos) {
+    return System.nanoTime() - nanos < REFUSAL_BACKOFF_NANOS;
   }
 
   /** Sets the subjects to follow, and closes the subscriptions that they do not need. */
@@ -93,7 +97,8 @@ final class RelaySubscriptions implements AutoCloseable {
     closeIf(stream -> stream.subject.map(one -> shared || !wanted.contains(one)).orElse(!shared));
   }
 
-  @GuardedBy("this") private void closeIf(Predicate<Stream> shouldClose) {
+  @GuardedBy("this")
+  private void closeIf(Predicate<Stream> shouldClose) {
     for (Stream stream : List.copyOf(streams.values())) {
       if (shouldClose.test(stream)) {
         streams.remove(stream.subject);
@@ -102,11 +107,13 @@ final class RelaySubscriptions implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private Optional<QuerySubject> key(QuerySubject subject) {
+  @GuardedBy("this")
+  private Optional<QuerySubject> key(QuerySubject subject) {
     return isShared ? ALL : Optional.of(subject);
   }
 
-  @GuardedBy("this") private Set<QuerySubject> subjectsWhere(Predicate<@Nullable Stream> wanted) {
+  @GuardedBy("this")
+  private Set<QuerySubject> subjectsWhere(Predicate<@Nullable Stream> wanted) {
     Set<QuerySubject> found = new LinkedHashSet<>();
     for (QuerySubject subject : subjects) {
       if (wanted.test(streams.get(key(subject)))) {
@@ -119,7 +126,7 @@ final class RelaySubscriptions implements AutoCloseable {
   /** Returns the subjects whose subscription can start after a bulk query. */
   synchronized Set<QuerySubject> startable() {
     Set<QuerySubject> found = new LinkedHashSet<>();
-    if (!isClosed && !isRecent(suspendedNanos)) {
+    if (!isClosed) {
       for (QuerySubject subject : subjectsWhere(stream -> stream == null)) {
         if (!refusals.containsKey(key(subject))) {
           found.add(subject);
@@ -145,7 +152,8 @@ final class RelaySubscriptions implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this") private Stream open(Optional<QuerySubject> subject, long since) {
+  @GuardedBy("this")
+  private Stream open(Optional<QuerySubject> subject, long since) {
     Stream stream = new Stream(subject, since);
     streams.put(subject, stream);
     new DaemonThreads("changes").newThread(stream::run).start();
@@ -198,13 +206,6 @@ final class RelaySubscriptions implements AutoCloseable {
 
   synchronized String lastError() {
     return lastError;
-  }
-
-  /** Closes all subscriptions for an hour, to free connections for bulk queries. */
-  synchronized void suspend() {
-    closeIf(stream -> true);
-    suspendedNanos = System.nanoTime();
-    lastError = "the servers allow too few connections";
   }
 
   @Override

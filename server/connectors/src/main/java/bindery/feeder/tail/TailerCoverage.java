@@ -1,6 +1,6 @@
 package bindery.feeder.tail;
 
-import bindery.feeder.CoverageSupport;
+import bindery.feeder.CoverageItems;
 import bindery.feeder.EndTimes;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Update;
@@ -18,7 +18,6 @@ import java.util.function.Supplier;
 final class TailerCoverage {
   static final Duration INTERVAL = Duration.ofSeconds(5);
 
-  private final CoverageSupport support;
   private final InstantSource clock;
   private final Duration pollInterval;
   private final Supplier<Optional<ServerUptime>> uptime;
@@ -36,11 +35,7 @@ final class TailerCoverage {
    * @param uptime limits the confirmations; empty if no client is served while the server is down
    */
   TailerCoverage(
-      CoverageSupport support,
-      InstantSource clock,
-      Duration pollInterval,
-      Supplier<Optional<ServerUptime>> uptime) {
-    this.support = support;
+      InstantSource clock, Duration pollInterval, Supplier<Optional<ServerUptime>> uptime) {
     this.clock = clock;
     this.pollInterval = pollInterval;
     this.uptime = uptime;
@@ -92,7 +87,7 @@ final class TailerCoverage {
     }
     wasLimited = limit.isPresent();
     Optional<Item> item =
-        limit.isPresent() ? itemWithin(limit.get(), end) : support.item(since, end);
+        limit.isPresent() ? itemWithin(limit.get(), end) : CoverageItems.between(since, end);
     reported = item.isPresent() ? lastEndOfFile : reported;
     return item;
   }
@@ -101,7 +96,7 @@ final class TailerCoverage {
   // The cluster records the time between its last confirmation and the item's start as a gap.
   private Optional<Item> itemWithin(ServerUptime limit, Instant end) {
     Instant start = clamp(limit.since(), since, end);
-    return support.item(start, clamp(limit.until(), start, end));
+    return CoverageItems.between(start, clamp(limit.until(), start, end));
   }
 
   // The upper bound wins if the bounds contradict each other.
@@ -116,7 +111,7 @@ final class TailerCoverage {
       return Optional.empty();
     }
     reported = lastEndOfFile;
-    return support.item(lastEndOfFile, lastEndOfFile);
+    return CoverageItems.between(lastEndOfFile, lastEndOfFile);
   }
 
   private boolean isDue() {

@@ -2,7 +2,6 @@ package bindery.feeder.tail;
 
 import bindery.apiclient.ApiException;
 import bindery.base.Scheduler;
-import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.Malformed;
@@ -110,7 +109,6 @@ final class TailerSession {
       FeedTracker tracker,
       FailedRowTracker failedRows,
       TailerState state,
-      CoverageSupport coverage,
       Optional<PositionFile> positionFile,
       Consumer<String> reporter,
       Scheduler scheduler,
@@ -135,8 +133,7 @@ final class TailerSession {
     delay = new TailerDelay(scheduler, scheduler::nanoTime);
     savedNanos = scheduler.nanoTime() - SAVE_INTERVAL_NANOS;
     writer = new FeedEntryWriter(stream, tracker);
-    coverage =
-        new TailerCoverage(context.coverage(), scheduler, options.pollInterval(), context.uptime());
+    coverage = new TailerCoverage(scheduler, options.pollInterval(), context.uptime());
     this.stream = stream;
     confirmsWithHeartbeats = context.confirmsWithHeartbeats();
   }

@@ -34,8 +34,8 @@ import org.slf4j.LoggerFactory;
 public final class LinkImporter {
   private static final Logger LOG = LoggerFactory.getLogger(LinkImporter.class);
   private static final String NOT_ATOMIC_NOTICE =
-      "importing links one at a time, because this certificate is restricted to certain sources or"
-          + " the node is an older version; if one link is refused, the others are still imported";
+      "importing links one at a time, because this certificate is restricted to certain sources;"
+          + " if one link is refused, the others are still imported";
 
   /** A larger import is only summarized. */
   private static final int LISTED_CHANGES_MAX = 100;
@@ -72,8 +72,8 @@ public final class LinkImporter {
 
   /**
    * Creates an importer for an operator's command, which also removes what live leases use. It
-   * changes nothing if the cluster refuses a link. If the cluster does not support batches, it
-   * changes links one at a time and notifies the listener.
+   * changes nothing if the cluster refuses a link. If the cluster takes no batch from this caller,
+   * it changes links one at a time and notifies the listener.
    */
   public static LinkImporter atomic(LinkClient client, Consumer<String> listener) {
     return new LinkImporter(client, listener, true);
@@ -252,7 +252,7 @@ public final class LinkImporter {
     /**
      * Applies the changes atomically, or in several requests if they exceed the size limit of one.
      *
-     * @return false if the cluster does not support batches, or refuses one of a feeder
+     * @return false if the cluster takes no batch from this caller, or refuses one of a feeder
      */
     boolean applyInBatches() throws ApiException, InterruptedException {
       for (int attempt = 1; ; attempt++) {
@@ -293,7 +293,10 @@ public final class LinkImporter {
       return true;
     }
 
-    /** Returns how many of the first changes one request has applied; 0 if it is not supported. */
+    /**
+     * Returns how many of the first changes one request has applied; 0 if the cluster takes no
+     * batch.
+     */
     private int sendBatch(List<LinkMergePlanner.Change> changes)
         throws ApiException, InterruptedException {
       LinkChangeBatcher.Batch batch = LinkChangeBatcher.next(changes, versions);

@@ -2,12 +2,8 @@ package bindery.feeder.tail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.apiclient.AdminClient;
-import bindery.apiclient.ServerList;
-import bindery.feeder.CoverageSupport;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedEntry.Update;
-import bindery.kea.FakeCluster;
 import bindery.v1.Coverage;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
@@ -30,22 +26,11 @@ final class TailerCoverageTest {
 
   private long now = START;
   private Optional<ServerUptime> uptime = Optional.empty();
-
-  private TailerCoverage atLevel(int level) throws Exception {
-    try (FakeCluster cluster = new FakeCluster();
-        ServerList servers = new ServerList(List.of(cluster.address()))) {
-      cluster.setLevel(level);
-      CoverageSupport support =
-          new CoverageSupport(new AdminClient(servers, Duration.ofMinutes(1)));
-      var unused = support.refresh();
-      return new TailerCoverage(
-          support, () -> Instant.ofEpochSecond(now), Duration.ofSeconds(1), () -> uptime);
-    }
-  }
+  private final TailerCoverage coverage =
+      new TailerCoverage(() -> Instant.ofEpochSecond(now), Duration.ofSeconds(1), () -> uptime);
 
   @Test
-  void takeDue_frozenAfterRead_confirmsOnlyTheTimeBeforeIt() throws Exception {
-    TailerCoverage coverage = atLevel(6);
+  void takeDue_frozenAfterRead_confirmsOnlyTheTimeBeforeIt() {
     coverage.onResyncBegun();
     now += 10;
     coverage.beforeRead();
@@ -66,7 +51,7 @@ final class TailerCoverageTest {
   }
 
   /** Reads to the end of the file, and returns the confirmed time. All times count from START. */
-  private List<Long> confirmAt(TailerCoverage coverage, long second) {
+  private List<Long> confirmAt(long second) {
     now = START + second;
     coverage.beforeRead();
     coverage.onEndOfFile();
@@ -75,53 +60,40 @@ final class TailerCoverageTest {
   }
 
   @Test
-  void takeDue_withPartner_omitsTheTimeInWhichTheServerWasStopped() throws Exception {
-    TailerCoverage coverage = atLevel(6);
+  void takeDue_withPartner_omitsTheTimeInWhichTheServerWasStopped() {
     coverage.onResyncBegun();
     setUptime(-900, -500);
-    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 0L);
+    assertThat(confirmAt(10)).containsExactly(0L, 0L);
     setUptime(-900, 15);
-    assertThat(confirmAt(coverage, 20)).containsExactly(0L, 15L);
-    assertThat(confirmAt(coverage, 600)).containsExactly(0L, 15L);
+    assertThat(confirmAt(20)).containsExactly(0L, 15L);
+    assertThat(confirmAt(600)).containsExactly(0L, 15L);
 
     setUptime(630, 605);
-    assertThat(confirmAt(coverage, 610)).containsExactly(609L, 609L);
+    assertThat(confirmAt(610)).containsExactly(609L, 609L);
     setUptime(630, 700);
-    assertThat(confirmAt(coverage, 700)).containsExactly(630L, 699L);
+    assertThat(confirmAt(700)).containsExactly(630L, 699L);
   }
 
   @Test
-  void takeDue_withPartnerAfterResuming_doesNotContinueTheLastConfirmation() throws Exception {
-    TailerCoverage coverage = atLevel(6);
+  void takeDue_withPartnerAfterResuming_doesNotContinueTheLastConfirmation() {
     setUptime(-900, 5);
 
-    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 5L);
+    assertThat(confirmAt(10)).containsExactly(0L, 5L);
   }
 
   @Test
-  void takeDue_afterPartnerIsRemoved_confirmsOnlyLaterTimes() throws Exception {
-    TailerCoverage coverage = atLevel(6);
+  void takeDue_afterPartnerIsRemoved_confirmsOnlyLaterTimes() {
     coverage.onResyncBegun();
     setUptime(-900, 5);
-    assertThat(confirmAt(coverage, 10)).containsExactly(0L, 5L);
+    assertThat(confirmAt(10)).containsExactly(0L, 5L);
 
     uptime = Optional.empty();
-    assertThat(confirmAt(coverage, 600)).containsExactly(599L, 599L);
-    assertThat(confirmAt(coverage, 610)).containsExactly(599L, 609L);
+    assertThat(confirmAt(600)).containsExactly(599L, 599L);
+    assertThat(confirmAt(610)).containsExactly(599L, 609L);
   }
 
   @Test
-  void takeDue_belowLevel6_isEmpty() throws Exception {
-    TailerCoverage coverage = atLevel(5);
-    coverage.beforeRead();
-    coverage.onEndOfFile();
-
-    assertThat(coverage.takeDue()).isEmpty();
-  }
-
-  @Test
-  void withEndTimes_datesOnlyRowsThatWereJustWritten() throws Exception {
-    TailerCoverage coverage = atLevel(6);
+  void withEndTimes_datesOnlyRowsThatWereJustWritten() {
     assertThat(coverage.withEndTimes(END)).isEqualTo(END);
     coverage.beforeRead();
     coverage.onEndOfFile();

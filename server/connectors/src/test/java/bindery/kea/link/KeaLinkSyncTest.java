@@ -414,7 +414,7 @@ final class KeaLinkSyncTest {
     assertThat(linkSync.poll()).isFalse();
   }
 
-  // The fake cluster lacks CheckLinkUsage, like a node of 0.4.0.
+  // The fake cluster fails each call of CheckLinkUsage.
   @Test
   void poll_usageUnknown_removesNothingAndWarns() throws Exception {
     KeaChecker checker =

@@ -1,8 +1,7 @@
 package bindery.kea.ha.feed;
 
-import bindery.base.Scheduler;
 import bindery.feeder.ArrivalDelay;
-import bindery.feeder.CoverageSupport;
+import bindery.feeder.CoverageItems;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
 import java.time.Duration;
@@ -18,33 +17,25 @@ public final class CoverageSender {
   // Allows for an update that Kea has not sent yet.
   private static final Duration MARGIN = Duration.ofMillis(500);
 
-  private final Scheduler scheduler;
   private final ClusterFeed feed;
   private final GapTracker gaps;
   private final UnreportedLeaseDetector unreported;
   private final ArrivalDelay arrivalDelay;
-  private final CoverageSupport support;
   private final InstantSource keaClock;
   private Instant since = Instant.EPOCH; // the epoch while updates may be missing
   private long causeCount;
-  private long refreshNanos;
 
   public CoverageSender(
       ClusterFeed feed,
       GapTracker gaps,
       UnreportedLeaseDetector unreported,
       ArrivalDelay arrivalDelay,
-      CoverageSupport support,
-      InstantSource keaClock,
-      Scheduler scheduler) {
-    this.scheduler = scheduler;
+      InstantSource keaClock) {
     this.feed = feed;
     this.gaps = gaps;
     this.unreported = unreported;
     this.arrivalDelay = arrivalDelay;
-    this.support = support;
     this.keaClock = keaClock;
-    refreshNanos = scheduler.nanoTime();
   }
 
   /** Returns Kea's time. Read it before a poll or a reconciliation. */
@@ -67,13 +58,6 @@ public final class CoverageSender {
     return !since.equals(Instant.EPOCH);
   }
 
-  /** Fetches the cluster's level if that is due, which may block. */
-  public void refreshLevel() throws InterruptedException {
-    if (scheduler.nanoTime() - refreshNanos >= 0) {
-      refreshNanos = scheduler.nanoTime() + support.refresh().toNanos();
-    }
-  }
-
   /** Confirms the time before a poll that reached every server. */
   public void confirm(Instant pollTime) {
     if (isUnbroken()) {
@@ -82,7 +66,7 @@ public final class CoverageSender {
       }
       Instant until = pollTime.minusMillis(arrivalDelay.millis()).minus(MARGIN);
       // If the feed is full, the next confirmation includes this one.
-      var unused = support.item(since, until).filter(feed::trySend);
+      var unused = CoverageItems.between(since, until).filter(feed::trySend);
     }
   }
 }

@@ -155,10 +155,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     if (pollResult.active() != null) {
       heartbeats.sendIfDue(polls);
     }
-    coverage.refreshLevel();
-    if (corrector.checkLevel()) {
-      requestReconciliation(); // finds the conflicts that the older level did not report
-    }
     corrector.run(pollResult);
     if (polls && pollResult.incompleteReasons().isEmpty()) {
       coverage.confirm(pollTime);

@@ -318,9 +318,8 @@ public final class KeaReconciler {
       isComplete &= scan.failures().isEmpty();
       Optional<KeaLease> held = versions.held();
       if (held.isPresent()) {
-        // The only server's state needs no lookups to overrule the cluster. Without corrections,
-        // the flag at least makes the cluster count a pair's differences.
-        boolean isCurrent = isComplete && (poll.toRead().size() == 1 || corrector.isUnsupported());
+        // The only server's state needs no lookups to overrule the cluster.
+        boolean isCurrent = isComplete && poll.toRead().size() == 1;
         feedCopy(held.get(), isComplete, isCurrent, generation, failures);
       } else if (versions.byServer().size() < poll.toRead().size()) {
         for (KeaLease end : versions.ends().toList()) {

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaseCorrector {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseCorrector.class);
-  private static final int LEVEL = 8;
 
   // A batch delays the polls and heartbeats by about a second.
   private static final int BATCH_MAX = 500;
@@ -53,55 +51,23 @@ public final class LeaseCorrector {
   private final ConflictQueue queue;
   private final ClusterFeed feed;
   private final UnsyncedServerTracker unsyncedServers;
-  private final IntSupplier clusterLevel;
   private final HaOptions options;
   private final LineLimit logLimit;
   private long pausedUntilNanos;
-  private boolean hasWarnedOfLevel;
 
-  /**
-   * Creates the corrector.
-   *
-   * @param clusterLevel returns 0 until the level is known
-   */
   public LeaseCorrector(
       HaContext context,
       ConflictQueue queue,
       ClusterFeed feed,
       UnsyncedServerTracker unsyncedServers,
-      IntSupplier clusterLevel,
       HaOptions options) {
     this.context = context;
     this.queue = queue;
     this.feed = feed;
     this.unsyncedServers = unsyncedServers;
-    this.clusterLevel = clusterLevel;
     this.options = options;
     logLimit = new LineLimit(20, Duration.ofMinutes(1), context.scheduler()::nanoTime);
     pausedUntilNanos = context.scheduler().nanoTime();
-  }
-
-  /** Returns whether the cluster is known to ignore versions. */
-  boolean isUnsupported() {
-    int level = clusterLevel.getAsInt();
-    return level > 0 && level < LEVEL;
-  }
-
-  /**
-   * Warns once of a cluster that takes no corrections. Returns true when it begins to take them.
-   */
-  boolean checkLevel() {
-    boolean hadWarned = hasWarnedOfLevel;
-    hasWarnedOfLevel = isUnsupported();
-    if (hasWarnedOfLevel && !hadWarned) {
-      LOG.warn(
-          "event=kea_corrections_unavailable the cluster is at level {}, and corrections need"
-              + " level {}; leases that Kea reverts, replaces or reports out of order may be wrong"
-              + " until then; upgrade all nodes, and run bindery upgrade finalize",
-          clusterLevel.getAsInt(),
-          LEVEL);
-    }
-    return hadWarned && !hasWarnedOfLevel;
   }
 
   /** Resolves conflicts until a reconciliation may add more. */
@@ -119,8 +85,8 @@ public final class LeaseCorrector {
     long startNanos = context.scheduler().nanoTime();
     List<ConflictQueue.Entry> due =
         startNanos - pausedUntilNanos < 0 ? List.of() : queue.takeDue(BATCH_MAX);
-    if (due.isEmpty() || isUnsupported()) {
-      return due.size();
+    if (due.isEmpty()) {
+      return 0;
     }
     Set<LeaseKey> keys = new LinkedHashSet<>();
     for (ConflictQueue.Entry entry : due) {

@@ -7,7 +7,6 @@ import bindery.kea.lease.RelayVariables;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.List;
 import java.util.function.Supplier;
 
 /** Holds the thread-safe state that all parts of one HA connector share. */
@@ -27,11 +26,7 @@ public record HaContext(
       Scheduler scheduler,
       Supplier<RelayVariables> relayVariables)
       throws IOException {
-    // Versions up to 0.4.0 kept these. After a rollback, outdated files would mislead them.
     Files.createDirectories(options.stateDirectory());
-    for (String obsolete : List.of("reports", "looked-into")) {
-      Files.deleteIfExists(options.stateDirectory().resolve(obsolete));
-    }
     HaMetrics metrics = new HaMetrics(registry);
     KeaClock keaClock = new KeaClock(scheduler, scheduler::nanoTime);
     return new HaContext(

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.HaConnectorFixture;
 import bindery.v1.Coverage;
-import bindery.v1.Item;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -19,7 +18,6 @@ final class CoverageSenderTest {
   void restartOfKea_isInNoConfirmedTime(@TempDir Path directory) throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
         HaConnectorFixture fixture = new HaConnectorFixture(directory)) {
-      fixture.cluster().setLevel(6);
       long start = Instant.now().getEpochSecond();
       fixture.connectAndReconcile(List.of(kea.uri()));
       assertThat(awaitCoverageAfter(fixture, start + 1).getSince()).isGreaterThanOrEqualTo(start);
@@ -38,8 +36,7 @@ final class CoverageSenderTest {
         .atMost(HaConnectorFixture.TIMEOUT)
         .until(
             () ->
-                fixture.cluster().items().stream()
-                    .map(Item::getCoverage)
+                fixture.cluster().coverage().stream()
                     .filter(coverage -> coverage.getUntil() > second)
                     .toList(),
             found -> !found.isEmpty())
