@@ -128,7 +128,7 @@ public final class AdminClient implements StatusReader {
     return call(Effect.IDEMPOTENT_WRITE, stub -> stub.setSettings(request));
   }
 
-  /** Counts the history records that this retention would delete. Fails on nodes up to 0.5.0. */
+  /** Counts the history records that this retention would delete. */
   public CountHistoryResponse countHistory(long retainSeconds)
       throws ApiException, InterruptedException {
     CountHistoryRequest request =

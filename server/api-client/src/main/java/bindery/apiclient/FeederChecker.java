@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** Asks the cluster who uses a feeder's name, and what others have done to its source. */
 @FunctionalInterface
 public interface FeederChecker {
-  /** Calls {@code Feed.CheckFeeder}; fails with {@code REFUSED} if the node is too old for it. */
+  /** Calls {@code Feed.CheckFeeder}. */
   CheckFeederResponse check(CheckFeederRequest request) throws ApiException, InterruptedException;
 
   /** Returns a thread-safe client that blocks for at most the deadline per server tried. */

@@ -123,7 +123,6 @@ public final class LinkClient {
    * Returns the names of the links that would lose something that a live lease uses.
    *
    * @param planned the contents of all new and changed links; only a name for a deleted link
-   * @throws ApiException also if the node is too old for this call
    */
   public List<String> findInUse(Collection<Link> planned)
       throws ApiException, InterruptedException {

@@ -121,14 +121,12 @@ public final class LookupClient {
     return history(request, progress -> {});
   }
 
-  /** Returns the history. A node of an older version uses only the request's address. */
   public LeaseHistoryResponse history(
       LeaseHistoryRequest request, Consumer<ScanProgress> onProgress)
       throws ApiException, InterruptedException {
     return call(
-        channel -> {
-          try {
-            return stream(
+        channel ->
+            stream(
                 channel,
                 LookupGrpc.getStreamLeaseHistoryMethod(),
                 request,
@@ -137,17 +135,7 @@ public final class LookupClient {
                     onProgress.accept(response.getProgress());
                   }
                   return response.hasSummary();
-                });
-          } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED
-                || request.getAddress().isEmpty()) {
-              throw e;
-            }
-            return LookupGrpc.newBlockingStub(channel)
-                .withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .getLeaseHistory(request);
-          }
-        });
+                }));
   }
 
   /** Returns the node's message if it could not parse a value of the request. */

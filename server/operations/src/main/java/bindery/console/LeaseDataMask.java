@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
  * quotes, which are hidden with their content. Events that repeat rejected input can contain
  * anything, so only their name remains.
  *
- * <p>The mask works on finished text because members, also older ones, report problems as text.
+ * <p>The mask works on finished text because members report problems as text.
  */
 final class LeaseDataMask {
   static final String HIDDEN = "[hidden]";

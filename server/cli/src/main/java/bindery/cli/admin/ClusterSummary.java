@@ -87,7 +87,7 @@ final class ClusterSummary {
         .min(Comparator.comparingInt(ClusterStatus::getFailuresTolerated));
   }
 
-  /** Returns the state's name, or "unknown" for a node of an older version. */
+  /** Returns the state's name, or "unknown" for one that this version does not know. */
   static String label(ClusterStatus cluster) {
     return switch (cluster.getState()) {
       case HEALTHY, DEGRADED, UNAVAILABLE -> cluster.getState().name().toLowerCase(Locale.ROOT);
@@ -96,12 +96,10 @@ final class ClusterSummary {
   }
 
   static void put(ObjectNode object, ClusterStatus cluster) {
-    if (cluster.getState() != State.STATE_UNSPECIFIED) {
-      object
-          .putObject("cluster_status")
-          .put("state", label(cluster))
-          .put("reason", cluster.getReason())
-          .put("failures_tolerated", cluster.getFailuresTolerated());
-    }
+    object
+        .putObject("cluster_status")
+        .put("state", label(cluster))
+        .put("reason", cluster.getReason())
+        .put("failures_tolerated", cluster.getFailuresTolerated());
   }
 }

@@ -30,10 +30,6 @@ record ReportedProblem(
     Map<String, Integer> counts = new HashMap<>();
     for (CheckStatus check : response.getChecksList()) {
       CheckStatus.Verdict verdict = check.getVerdict();
-      if (needsAttention(verdict) && check.getProblemsCount() == 0) { // from an older node
-        String text = check.getName() + ": " + check.getText();
-        problems.add(new ReportedProblem(verdict, text, false, text, node));
-      }
       for (Problem problem : check.getProblemsList()) {
         String text =
             "%s: %s. %s [%s%s]"
@@ -77,10 +73,6 @@ record ReportedProblem(
 
   /** Returns false if the problem is only for information. */
   boolean needsAttention() {
-    return needsAttention(verdict);
-  }
-
-  private static boolean needsAttention(CheckStatus.Verdict verdict) {
     return verdict == CheckStatus.Verdict.FAILED || verdict == CheckStatus.Verdict.WARNING;
   }
 

@@ -42,7 +42,7 @@ record RetentionPrompt(PromptContext context) {
     }
   }
 
-  /** Returns 0 for a setting that the node's version lacks. */
+  /** Returns 0 for a setting that the node does not report. */
   private static long seconds(Map<String, String> settings, String name) {
     String text = settings.getOrDefault(name, "");
     return Quantity.DURATION.isForm(text) ? Quantity.DURATION.read(text).toSeconds() : 0;

@@ -56,7 +56,7 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
             List.of(
                 source.getName(),
                 String.join(",", feeders),
-                LastContact.format(status, source),
+                LastContact.format(source),
                 source.hasSkewMillis() ? source.getSkewMillis() + "ms" : "-",
                 source.getWarningsCount() == 0 ? "-" : String.join(",", source.getWarningsList()),
                 state(status, source)));
@@ -75,7 +75,6 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
                 + source.getName()
                 + " is disconnected, so its new leases are missing; start its feeder");
       }
-      LastContact.findCaveat(status, source).ifPresent(notes::add);
       for (FeederStatus feeder : source.getFeedersList()) {
         String role = feeder.getGuestOf().isEmpty() ? "feeder" : "guest";
         if (!feeder.getAddress().isEmpty()) {

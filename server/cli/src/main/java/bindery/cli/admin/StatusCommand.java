@@ -79,12 +79,6 @@ public final class StatusCommand extends BaseCommand {
     }
     out().flush();
     warnings.forEach(warning -> printMessage("Warning: " + warning));
-    responses.stream()
-        .flatMap(
-            status ->
-                status.getSourcesList().stream()
-                    .flatMap(source -> LastContact.findCaveat(status, source).stream()))
-        .forEach(this::printMessage);
     errors.forEach(error -> printMessage("Error: " + error));
     if (!anyReached) {
       return ExitCode.UNREACHABLE.number();

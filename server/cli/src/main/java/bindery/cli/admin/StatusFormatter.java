@@ -183,7 +183,7 @@ final class StatusFormatter {
   private static String state(StatusResponse status, SourceStatus source) {
     return SourceListCommand.state(status, source)
         + ", last contact "
-        + LastContact.format(status, source)
+        + LastContact.format(source)
         + (source.hasLagMillis() ? ", " + SourceListCommand.lag(source) : "")
         + (source.getDisconnected() ? ", disconnected" : "");
   }

@@ -58,7 +58,6 @@ final class KeaExportRows implements ExportRows {
   private final LeaseList omitted = new LeaseList();
   private final LeaseList renumbered = new LeaseList();
   private boolean hasRows;
-  private boolean lacksServerData;
 
   KeaExportRows(String source, Path config, SubnetFinder subnets) {
     this.source = source;
@@ -73,10 +72,6 @@ final class KeaExportRows implements ExportRows {
 
   @Override
   public void append(FoundLease lease, StringBuilder text) {
-    if (!lease.hasServerData()) {
-      lacksServerData = true;
-      return;
-    }
     LeaseKey key =
         lease.getKind() == LeaseKind.PREFIX
             ? LeaseKey.ofPrefix(Ipv6Prefix.parse(lease.getLease()))
@@ -100,11 +95,6 @@ final class KeaExportRows implements ExportRows {
 
   @Override
   public void finish() throws CommandException {
-    if (lacksServerData) {
-      throw new CommandException(
-          ExitCode.ERROR,
-          "the node does not export relay data (expected a version after 0.5.0); upgrade one node, and name it in --server");
-    }
     if (!hasRows && omitted.count > 0) {
       throw new CommandException(
           ExitCode.ERROR,

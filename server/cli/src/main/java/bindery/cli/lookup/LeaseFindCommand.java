@@ -39,9 +39,6 @@ import picocli.CommandLine.Option;
       "Example: bindery lease find --match fritz"
     })
 final class LeaseFindCommand extends SearchCommand {
-  // A node of version 0.6.0 or older does not see the newer keys, and refuses with this message.
-  private static final String UNKNOWN_KEY = "the request has nothing to search for";
-
   enum Format {
     table,
     json,
@@ -89,7 +86,8 @@ final class LeaseFindCommand extends SearchCommand {
         toSearch().setIncludeExpired(includesExpired).setIncludeLast(format == Format.table);
     Optional.ofNullable(match).ifPresent(request::setMatch);
     Optional.ofNullable(relay).ifPresent(request::setRelay);
-    LeasesResponse found = find(request.build());
+    LeasesResponse found =
+        request(true, (client, onProgress) -> client.find(request.build(), onProgress));
     List<FoundLease> leases = found.getLeasesList();
     switch (format) {
       case table -> {
@@ -104,24 +102,6 @@ final class LeaseFindCommand extends SearchCommand {
     }
     out().flush();
     return report(found);
-  }
-
-  private LeasesResponse find(FindLeasesRequest request)
-      throws CommandException, InterruptedException {
-    try {
-      return request(true, (client, onProgress) -> client.find(request, onProgress));
-    } catch (CommandException e) {
-      if (!UNKNOWN_KEY.equals(e.getMessage())) {
-        throw e;
-      }
-      throw new CommandException(
-          ExitCode.ERROR,
-          "the node does not support "
-              + (request.hasMatch() ? "--match" : "--relay")
-              + ", because it runs version 0.6.0 or older; upgrade it, or name an upgraded node with"
-              + " --server",
-          e);
-    }
   }
 
   private void printTable(List<FoundLease> leases) {

@@ -7,7 +7,6 @@ import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
 import bindery.lookup.LookupJson;
-import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import org.jspecify.annotations.Nullable;
@@ -71,11 +70,9 @@ final class LeaseHistoryCommand extends SearchCommand {
 
   @Override
   ExitCode run() throws CommandException, InterruptedException {
-    FindLeasesRequest search = toSearch().build();
     LeaseHistoryRequest request =
         LeaseHistoryRequest.newBuilder()
-            .setSearch(search)
-            .setAddress(search.getAny()) // for a node of an older version
+            .setSearch(toSearch())
             .setAt(time("--at", at))
             .setFrom(time("--from", from))
             .setTo(time("--to", to))

@@ -7,10 +7,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/**
- * Selects the leases of one source from an export. The command filters, not the node, because an
- * older node would ignore a filter in the request.
- */
+/** Selects the leases of one source from an export. The request has no such filter. */
 final class SourceFilter {
   private final String source;
   private final Set<String> seen = new TreeSet<>();

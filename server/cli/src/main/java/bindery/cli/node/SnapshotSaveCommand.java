@@ -181,7 +181,7 @@ public final class SnapshotSaveCommand extends BaseCommand {
     }
   }
 
-  // Any failure may be specific to one node: it is busy, runs an older version, or has a bad disk.
+  // Any failure may be specific to one node: it is busy, or has a bad disk.
   private Path saveFromAnyNode(List<ServerList> nodes, BackupDirectory directory)
       throws CommandException, IOException, InterruptedException {
     List<String> problems = new ArrayList<>();

@@ -48,6 +48,13 @@ final class HealthCommandTest {
     return CheckStatus.newBuilder().setName(name).setVerdict(verdict).setText(text).build();
   }
 
+  private static CheckStatus checkWithProblem(
+      String name, CheckStatus.Verdict verdict, String cause) {
+    return check(name, verdict, cause).toBuilder()
+        .addProblems(Problem.newBuilder().setName(name).setCause(cause).setRemedy("Fix it"))
+        .build();
+  }
+
   @BeforeEach
   void setHealthy() {
     first.setHealth(healthy("n1").build());
@@ -116,12 +123,12 @@ final class HealthCommandTest {
   void health_onTerminal_beginsWithTheVerdictAndShowsEachProblemOnce() {
     first.setHealth(
         healthy("n1")
-            .addChecks(check("disk", CheckStatus.Verdict.WARNING, "9 MiB free"))
+            .addChecks(checkWithProblem("disk", CheckStatus.Verdict.WARNING, "9 MiB free"))
             .addChecks(feedWarning(true, "a for 30s", "b for 5s"))
             .build());
     second.setHealth(
         healthy("n2")
-            .addChecks(check("disk", CheckStatus.Verdict.WARNING, "1 MiB free"))
+            .addChecks(checkWithProblem("disk", CheckStatus.Verdict.WARNING, "1 MiB free"))
             .addChecks(feedWarning(true, "a for 31s", "b for 6s"))
             .build());
 
@@ -133,8 +140,8 @@ final class HealthCommandTest {
             "Routers may lack routes (2 of 2 voters ready)",
             "Warning: nodes n1, n2: feed: a for 30s. Fix it [late, can cost routes]",
             "Warning: nodes n1, n2: feed: b for 5s. Fix it [late, can cost routes]",
-            "Warning: node n1: disk: 9 MiB free",
-            "Warning: node n2: disk: 1 MiB free");
+            "Warning: node n1: disk: 9 MiB free. Fix it [disk]",
+            "Warning: node n2: disk: 1 MiB free. Fix it [disk]");
     assertThat(runHealth().err().lines()).hasSize(6).allMatch(line -> line.contains(": node n"));
   }
 
@@ -192,7 +199,7 @@ final class HealthCommandTest {
   void health_checkFailsButCommitSucceeds_exits3() {
     second.setHealth(
         healthy("n2")
-            .addChecks(check("apply-lag", CheckStatus.Verdict.FAILED, "6000 entries"))
+            .addChecks(checkWithProblem("apply-lag", CheckStatus.Verdict.FAILED, "6000 entries"))
             .build());
 
     CommandRun run = runHealth();
@@ -205,14 +212,15 @@ final class HealthCommandTest {
   void health_warningVerdict_printsWarningAndExits0() {
     second.setHealth(
         healthy("n2")
-            .addChecks(check("feed", CheckStatus.Verdict.WARNING, "kea is silent"))
+            .addChecks(checkWithProblem("feed", CheckStatus.Verdict.WARNING, "kea is silent"))
             .build());
 
     CommandRun run = runHealth();
 
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.err())
-        .isEqualTo("Warning: " + second.address() + ": node n2: feed: kea is silent\n");
+        .isEqualTo(
+            "Warning: " + second.address() + ": node n2: feed: kea is silent. Fix it [feed]\n");
   }
 
   @Test

@@ -40,6 +40,7 @@ final class SourceCommandsTest {
         .setName(name)
         .setFed(true)
         .setLastItemMillis(1_764_000_000_000L)
+        .setHeardMillis(60_000)
         .addFeeders(FeederStatus.newBuilder().setName("a").setLastSequence(77));
   }
 

@@ -13,7 +13,6 @@ import bindery.v1.Role;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import java.io.IOException;
-import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -50,6 +49,7 @@ final class StatusCommandTest {
             SourceStatus.newBuilder()
                 .setName("kea")
                 .setLastItemMillis(1_764_000_000_000L)
+                .setHeardMillis(5_000)
                 .addFeeders(FeederStatus.newBuilder().setName("kea-csv").setLastSequence(77)));
   }
 
@@ -118,7 +118,7 @@ final class StatusCommandTest {
   }
 
   @Test
-  void status_olderNode_showsUnknownState() {
+  void status_unspecifiedState_isShownAsUnknown() {
     first.setStatus(status("n1", Role.LEADER, 100).build());
 
     CommandRun run = runStatus();
@@ -225,32 +225,21 @@ final class StatusCommandTest {
         .contains("jobs rehome 25%, sweeping of kea (9000 leases checked)");
   }
 
-  private void assertLastContact(SourceStatus.Builder source, String expected, boolean hasCaveat) {
-    source.setName("kea").setLastItemMillis(1_764_000_005_000L - 35 * 60_000);
-    first.setStatus(status("n1", Role.LEADER, 100).setSources(0, source).build());
-
-    for (CommandRun run :
-        List.of(runStatus(), CommandRun.of("source", "list", "--server", first.address()))) {
-      assertThat(run.out()).contains(" " + expected);
-      assertThat(run.err().contains("is that of its last update")).isEqualTo(hasCaveat);
-    }
-  }
-
   @Test
   void lastContact_reportedByTheNode_replacesTheLastUpdate() {
-    assertLastContact(
-        SourceStatus.newBuilder().setHeardMillis(42_000).setDisconnected(true), "42s ago", false);
+    SourceStatus.Builder source =
+        SourceStatus.newBuilder()
+            .setName("kea")
+            .setLastItemMillis(1_764_000_005_000L - 35 * 60_000)
+            .setHeardMillis(42_000)
+            .setDisconnected(true);
+    first.setStatus(status("n1", Role.LEADER, 100).setSources(0, source).build());
+
+    assertThat(runStatus().out()).contains(" 42s ago");
+    assertThat(CommandRun.of("source", "list", "--server", first.address()).out())
+        .contains(" 42s ago");
     assertThat(runStatus("-o", "json").out())
         .contains("\"last_item_millis\":1763997905000", "\"heard_millis\":42000");
-  }
-
-  @Test
-  void lastContact_olderNode_isNowIfConnectedAndElseHasACaveat() {
-    assertLastContact(
-        SourceStatus.newBuilder().addFeeders(FeederStatus.newBuilder().setAddress("10.0.0.5")),
-        "0s ago",
-        false);
-    assertLastContact(SourceStatus.newBuilder().setDisconnected(true), "35m", true);
   }
 
   @Test

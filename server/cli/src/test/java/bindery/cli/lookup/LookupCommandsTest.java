@@ -100,9 +100,9 @@ final class LookupCommandsTest {
     }
 
     @Override
-    public void getLeaseHistory(
+    public void streamLeaseHistory(
         LeaseHistoryRequest request, StreamObserver<LeaseHistoryResponse> out) {
-      out.onNext(history);
+      out.onNext(history.toBuilder().setSummary(history.getSummary()).build()); // ends the stream
       out.onCompleted();
     }
 
@@ -168,19 +168,6 @@ final class LookupCommandsTest {
         .singleElement()
         .asString()
         .contains("\"refused_links\":[\"2001:db8:ff::7\"]");
-  }
-
-  @Test
-  void export_keaCsvFromAnOlderNode_isRefused(@TempDir Path directory) throws IOException {
-    answer(LookupSummary.newBuilder().setResults(1));
-    Path config = Files.writeString(directory.resolve("kea.conf"), "{ \"Dhcp6\": {} }");
-
-    CommandRun run =
-        run("lease", "export", "-o", "kea-csv", "--source=kea", "--kea-config=" + config);
-
-    assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("the node does not export relay data");
-    assertThat(run.lines()).hasSize(2).endsWith(LeaseExportCommand.INCOMPLETE_MARKER);
   }
 
   @Test
@@ -273,19 +260,6 @@ final class LookupCommandsTest {
     CommandRun uncertain = run("lease", "find", "::1");
     assertThat(uncertain.exit()).isEqualTo(6);
     assertThat(uncertain.err()).contains("incomplete", "Warning: source kea is silent");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"--match", "--relay"})
-  void find_optionThatAnOlderNodeLacks_failsAndSaysWhy(String option) {
-    Status refusal =
-        Status.INVALID_ARGUMENT.withDescription("the request has nothing to search for");
-    script = out -> out.onError(refusal.asRuntimeException());
-
-    CommandRun run = run("lease", "find", option, "x");
-
-    assertThat(run.exit()).isEqualTo(1);
-    assertThat(run.err()).contains("the node does not support " + option);
   }
 
   @Test

@@ -254,7 +254,6 @@ final class RelayChainTest {
     }
   }
 
-  // Nodes of older releases validate log entries again, so the result must be within their limits.
   @Property(tries = 200)
   void of_anyOptions_giveRelayDataAndIdsThatTheStoreAccepts(@ForAll long seed) throws Exception {
     Random random = new Random(seed);

@@ -79,12 +79,9 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
     return new ClusterHealth(state, String.join("; ", parts) + advice(members), tolerated);
   }
 
-  /**
-   * An older version does not report its readiness, so it counts as ready while it is reachable.
-   */
   public static boolean isReady(MemberStatus member) {
     return ReplicaHealthChecks.isRecentlySeen(member)
-        && member.report().map(NodeReport::getReady).orElse(true);
+        && member.report().filter(NodeReport::getReady).isPresent();
   }
 
   // A member that has just reported that it is ready has a leader, even if this node has none.

@@ -58,10 +58,7 @@ final class FailedQueryTracker {
   }
 
   private void recordAnswer(RequestorQuery query) {
-    // Older members report only the last query.
-    long millis = isAnswered(query) ? query.getEndMillis() : 0;
-    answeredMillis.merge(
-        query.getRequestor(), Math.max(millis, query.getAnsweredMillis()), Math::max);
+    answeredMillis.merge(query.getRequestor(), query.getAnsweredMillis(), Math::max);
   }
 
   private boolean isExcused(RequestorQuery query) {

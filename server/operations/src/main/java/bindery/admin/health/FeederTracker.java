@@ -23,8 +23,8 @@ import java.util.concurrent.TimeUnit;
  * one for {@link #DISCONNECTED_AFTER}. A feeder that does not declare its mode counts as contact.
  *
  * <p>The lack of contact proves nothing while feeders cannot connect or this node cannot see them:
- * without a leader, after a start or a pause, or while a member runs an older version. A source
- * then becomes disconnected only after {@link #RECONNECT_TIME}, or if another member reports so.
+ * without a leader, or after a start or a pause. A source then becomes disconnected only after
+ * {@link #RECONNECT_TIME}, or if another member reports so.
  *
  * <p>The store remembers that a source has had such a feeder, so the warning survives a restart of
  * the cluster.
@@ -89,14 +89,10 @@ final class FeederTracker {
       List<MemberStatus> members,
       boolean hasLeader,
       long nowNanos) {
-    boolean hasOlderMember =
-        members.stream()
-            .anyMatch(
-                member -> ReplicaHealthChecks.isRecentlySeen(member) && member.report().isEmpty());
     if (hasLeader) {
       leaderSeenNanos = nowNanos;
     }
-    if (hasOlderMember || isCutOff(nowNanos) || nowNanos - updatedNanos >= OUTAGE_MIN.toNanos()) {
+    if (isCutOff(nowNanos) || nowNanos - updatedNanos >= OUTAGE_MIN.toNanos()) {
       outageNanos = nowNanos;
     }
     updatedNanos = nowNanos;
@@ -112,7 +108,7 @@ final class FeederTracker {
       }
     }
     for (TrackedSource entry : tracked.values()) {
-      entry.isDisconnected = !hasOlderMember && isDisconnected(entry, nowNanos);
+      entry.isDisconnected = isDisconnected(entry, nowNanos);
     }
     return tracked.values().stream()
         .map(entry -> report(entry, nowNanos))

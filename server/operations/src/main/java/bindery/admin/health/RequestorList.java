@@ -51,7 +51,7 @@ public final class RequestorList {
 
   /** Returns this node's report, given those of the other members. */
   RequestorListReport report(List<RequestorListReport> others) {
-    // Older versions report no checksums.
+    // A member that is starting reports no checksums.
     List<RequestorListReport> differing =
         others.stream()
             .filter(

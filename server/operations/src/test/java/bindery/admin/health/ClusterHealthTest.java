@@ -25,7 +25,6 @@ final class ClusterHealthTest {
           n1 | ready                           | HEALTHY     | 0 | 1 of 1 voter ready; one failure stops the cluster
              | starting                        | UNAVAILABLE | 0 | there is no leader, with 1 of 1 voter reachable (1 needed); n1 is starting
           n2 | ready ready ready               | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
-          n2 | ready old old                   | HEALTHY     | 1 | 3 of 3 voters ready; the cluster tolerates 1 failure
           n2 | ready ready dead                | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
           n2 | ready ready unseen              | DEGRADED    | 0 | n3 is unreachable; 2 of 3 voters ready; one more failure stops the cluster; on n3, check the service (systemctl status bindery) or container, and the network
           n1 | ready ready lagging             | DEGRADED    | 0 | n3 is not ready (failed: apply-lag); 2 of 3 voters ready; one more failure stops the cluster
@@ -33,7 +32,6 @@ final class ClusterHealthTest {
              | starting ready ready            | DEGRADED    | 0 | n1 is starting; 2 of 3 voters ready; one more failure stops the cluster
              | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, check the service (systemctl status bindery) or container, and the network
              | ready late late                 | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed)
-             | leaderless old old              | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum)
              | waiting waiting waiting         | UNAVAILABLE | 0 | there is no leader, with 0 of 3 voters able to vote (2 needed); n1 has no data, and waits to join; n2 has no data, and waits to join; n3 has no data, and waits to join
           n1 | ready ready waiting             | DEGRADED    | 0 | n3 has no data, and waits to join; 2 of 3 voters ready; one more failure stops the cluster
           n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, check the service (systemctl status bindery) or container, and the network
@@ -85,7 +83,7 @@ final class ClusterHealthTest {
         };
     Optional<NodeReport> report =
         switch (condition) {
-          case "old", "unseen" -> Optional.empty();
+          case "unseen" -> Optional.empty();
           case "starting" -> Optional.of(NodeReport.getDefaultInstance());
           case "waiting" -> Optional.of(NodeReport.newBuilder().setWaitingToJoin(true).build());
           case "lagging" ->

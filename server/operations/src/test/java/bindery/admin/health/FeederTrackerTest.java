@@ -184,18 +184,6 @@ final class FeederTrackerTest {
   }
 
   @Test
-  void olderMember_mayHoldTheFeederUntilItIsUpgraded() {
-    n1.isOlderVersion = true;
-    cluster.source.setFollows(true);
-    assertNeverAlarmed();
-
-    n1.isOlderVersion = false;
-    n1.restart();
-    assertAlarmAfter(15);
-    assertAlarmAfter(LIMIT_SECONDS - 15, "n1", "n2", "n3");
-  }
-
-  @Test
   void sourceIsRemovedAndImportedAgain_isNotDisconnected() {
     disconnect();
     cluster.source.setId(2).clearFeeders();

@@ -325,7 +325,7 @@ final class GuestDiagnosticsTest {
         .matches(SourceWarning::canCostRoutes)
         .matches(warning -> warning.cause().endsWith("logs a failed check"));
 
-    guest.clearMissesLeases(); // a feeder of 0.9.0
+    guest.clearMissesLeases(); // a custom feeder may not report it
     assertThat(warnings()).singleElement().matches(SourceWarning::canCostRoutes);
   }
 

@@ -155,7 +155,7 @@ final class RequestorDiagnosticsTest {
     assertThat(after(55).problems()).isEmpty();
     assertThat(after(15).text()).contains(ROUTER + " (link 2001:db8:a::1: NotConfigured(9))");
 
-    queriesAtSecond.add(failedQuery().setOutcome("answered").build());
+    queriesAtSecond.add(answer("link 2001:db8:a::1", 1).build());
     assertThat(after(10).problems()).isEmpty();
     queriesAtSecond.clear(); // as after a restart
     assertThat(after(120).problems()).isEmpty();
@@ -202,7 +202,7 @@ final class RequestorDiagnosticsTest {
   }
 
   @Test
-  void sameAddressesInAnotherNotation_orAnOlderMember_areNoProblem() {
+  void sameAddressesInAnotherNotation_orAStartingMember_areNoProblem() {
     reports.put("n3", NodeReport.getDefaultInstance());
     first.setList(list("2001:db8::/63", "192.0.2.1"));
     second.setList(list("2001:DB8::/64", "2001:db8:0:1::/64", "192.0.2.1/32"));

@@ -42,7 +42,7 @@ final class SimulatedCluster {
   private long steps;
   private long lastSession;
 
-  private record Reply(long nanos, Optional<NodeReport> report) {}
+  private record Reply(long nanos, NodeReport report) {}
 
   final class SimulatedNode {
     private final String name;
@@ -53,8 +53,6 @@ final class SimulatedCluster {
 
     /** False while the node is dead or frozen. */
     boolean isRunning = true;
-
-    boolean isOlderVersion;
 
     private SimulatedNode(String name) {
       this.name = name;
@@ -92,7 +90,7 @@ final class SimulatedCluster {
 
     private MemberStatus statusOf(SimulatedNode node) {
       boolean isSelf = node.equals(this);
-      Reply reply = isSelf ? new Reply(now(), Optional.of(report)) : replies.get(node);
+      Reply reply = isSelf ? new Reply(now(), report) : replies.get(node);
       return new MemberStatus(
           new Member(node.name, "10.0.0.1:5471"),
           0,
@@ -100,7 +98,7 @@ final class SimulatedCluster {
           reply == null ? -1 : Duration.ofNanos(now() - reply.nanos()).toMillis(),
           OptionalLong.empty(),
           isSelf,
-          reply == null ? Optional.empty() : reply.report());
+          Optional.ofNullable(reply).map(Reply::report));
     }
   }
 
@@ -157,7 +155,7 @@ final class SimulatedCluster {
     for (int i = 0; i < 2 * seconds; i++) {
       steps++;
       List<SimulatedNode> running = nodes.stream().filter(node -> node.isRunning).toList();
-      running.stream().filter(node -> !node.isOlderVersion).forEach(SimulatedNode::update);
+      running.forEach(SimulatedNode::update);
       everAlarmed.addAll(alarmed());
       if (steps % STEPS_PER_HEARTBEAT == 0) {
         running.forEach(from -> running.forEach(to -> heartbeat(from, to)));
@@ -167,8 +165,7 @@ final class SimulatedCluster {
 
   private void heartbeat(SimulatedNode from, SimulatedNode to) {
     if (!from.equals(to) && !cutLinks.contains(Set.of(from, to))) {
-      from.replies.put(
-          to, new Reply(now(), to.isOlderVersion ? Optional.empty() : Optional.of(to.report)));
+      from.replies.put(to, new Reply(now(), to.report));
     }
   }
 
