@@ -43,7 +43,7 @@ final class MetricsKeptTest {
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#withInterfaces")
   void metrics_ofAReleasedVersion_areStillExported(Released released, @TempDir Path directory)
       throws Exception {
     Set<String> expected = signatures(Files.readString(released.file("metrics.txt")));

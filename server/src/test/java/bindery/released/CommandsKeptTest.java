@@ -5,12 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
@@ -23,8 +20,6 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * versions.
  */
 final class CommandsKeptTest {
-  @TempDir private Path state = Path.of("");
-
   enum Before {
     TABLE,
     JSON
@@ -46,52 +41,22 @@ final class CommandsKeptTest {
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#withInterfaces")
   void commands_ofAReleasedVersion_areStillAccepted(Released released) throws IOException {
-    Set<String> recorded = new TreeSet<>();
-    for (String fact : Files.readAllLines(released.file("commands.txt"))) {
-      // The help of 0.1.0 used another placeholder for a directory. Users never type it.
-      // So did lease history, while it took only an address.
-      // The lists of roles and export formats have grown; each value is also a fact of its own.
-      recorded.add(
-          fact.replaceFirst(" takes FOLDER$", " takes DIR")
-              .replace("lease history #0 takes ADDRESS", "lease history #0 takes VALUE")
-              .replaceFirst("( takes feeder\\|operator\\|viewer)(\\|backup)?$", "$1|relay|backup")
-              .replaceFirst("(lease export \\S+ takes csv\\|json)(\\|xlsx)?$", "$1|xlsx|kea-csv"));
-    }
-    Set<String> retired =
-        RetiredFeature.all().stream().map(RetiredFeature::fact).collect(Collectors.toSet());
+    Set<String> recorded = Set.copyOf(Files.readAllLines(released.file("commands.txt")));
 
     assertThat(recorded).hasSizeGreaterThan(1_000);
     assertThat(removed(recorded, CommandFacts.ofThisProgram()))
-        .as("supported by %s; list intentional removals in the file retired", released)
-        .isSubsetOf(retired);
+        .as("supported by %s", released)
+        .isEmpty();
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#withInterfaces")
   void launcher_readsTheVariablesOfReleasedVersions(Released released) throws IOException {
     String launcher = Files.readString(Checkout.file("deploy", "bin", "bindery"));
 
     assertThat(launcher).contains(Files.readAllLines(released.file("launcher.txt")));
-  }
-
-  @Test
-  void commands_retired_printTheReplacement() throws IOException {
-    for (RetiredFeature each : RetiredFeature.all()) {
-      CommandOutput output = CommandOutput.run(state, each.arguments().split(" "));
-      assertThat(each.isReportedIn(output)).as("%s: %s", each, output).isTrue();
-    }
-  }
-
-  @Test
-  void retired_matchesOnlyAUsageErrorWithItsMessage() {
-    RetiredFeature retired =
-        RetiredFeature.parse("bindery --old takes NAME -> --old x -> use --new");
-
-    assertThat(retired.isReportedIn(new CommandOutput(2, "", "Error: use --new"))).isTrue();
-    assertThat(retired.isReportedIn(new CommandOutput(2, "", "Unknown option: --old"))).isFalse();
-    assertThat(retired.isReportedIn(new CommandOutput(0, "", "use --new"))).isFalse();
   }
 
   @Test

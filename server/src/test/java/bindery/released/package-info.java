@@ -1,6 +1,6 @@
 /**
- * What released programs wrote and promised, beside what this one does with it: the folder {@code
- * released} among the test resources, whose README says how a level is added.
+ * Reads and creates the recordings of released versions, for the compatibility tests. The README of
+ * the test resource {@code released} describes them.
  */
 @NullMarked
 package bindery.released;

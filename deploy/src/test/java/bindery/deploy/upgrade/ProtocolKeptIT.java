@@ -15,7 +15,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that the API, Raft log and peer protos are backward compatible with those of every release.
+ * Tests that the API, Raft log and peer protos are backward compatible with the recorded ones. The
+ * log's proto of 1.0.0 has every field of the earlier releases, so this also keeps their data
+ * readable.
  */
 final class ProtocolKeptIT {
   private static final Path RELEASED =
@@ -24,7 +26,7 @@ final class ProtocolKeptIT {
 
   @TempDir private Path directory = Path.of("");
 
-  /** Returns the proto directory of each release. */
+  /** Returns the proto directory of each release whose interfaces are recorded. */
   static List<Path> released() throws IOException {
     try (Stream<Path> levels = Files.list(RELEASED)) {
       return levels.map(level -> level.resolve("proto")).filter(Files::isDirectory).toList();
@@ -41,6 +43,7 @@ final class ProtocolKeptIT {
   @ParameterizedTest
   @MethodSource("released")
   void releasedProtocol_isStillSupported(Path baseline) throws Exception {
+    assertThat(baseline.resolve("bindery/log/v1/log.proto")).exists();
     assertThat(missingLines(CURRENT, baseline)).isEmpty();
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.node.KeaHaPlugin;
 import bindery.released.Released;
-import bindery.released.RetiredFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,13 +32,9 @@ final class ConfigurationKeptTest {
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#withInterfaces")
   void options_ofAReleasedVersion_acceptTheSameValues(Released released) throws IOException {
-    List<String> messages = RetiredFeature.all().stream().map(RetiredFeature::message).toList();
-
-    assertThat(problems(Files.readString(released.file("bindery.yaml"))))
-        .as("list intentional removals in the file retired, with their error message")
-        .allMatch(problem -> messages.stream().anyMatch(problem::contains));
+    assertThat(problems(Files.readString(released.file("bindery.yaml")))).isEmpty();
   }
 
   @Test
