@@ -6,6 +6,8 @@ import static org.awaitility.Awaitility.await;
 import bindery.deploy.testbed.PackageInstaller;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.MutualTlsCluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.feeder.BackgroundFeeder;
 import bindery.deploy.testbed.feeder.JsonPutLines;
@@ -15,11 +17,14 @@ import bindery.store.BindingStore;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Runs three nodes that a test restarts one at a time, each with any version of the program, under
@@ -36,12 +41,16 @@ final class MixedVersionCluster implements AutoCloseable {
   private final PackagedProgram program;
   private final Cluster nodes;
 
+  /** The options with which commands and feeders authenticate; empty without TLS. */
+  private final List<String> tlsOptions;
+
   /** Clients 1 to this number have been fed. */
   private int clientCount = INITIAL_CLIENTS;
 
-  private MixedVersionCluster(PackagedProgram program, Cluster nodes) {
+  private MixedVersionCluster(PackagedProgram program, Cluster nodes, List<String> tlsOptions) {
     this.program = program;
     this.nodes = nodes;
+    this.tlsOptions = tlsOptions;
   }
 
   /** Installs the release whose tar file {@code deploy/upgrade} has built. */
@@ -59,19 +68,42 @@ final class MixedVersionCluster implements AutoCloseable {
    * @param program also runs all later commands, such as feed and hash
    */
   static MixedVersionCluster start(PackagedProgram program, Path directory) throws Exception {
+    Cluster nodes = Cluster.onLoopback(program, directory.resolve("cluster"), 3, Ports.freeBase());
+    return new MixedVersionCluster(program, nodes, List.of()).startAndFeed();
+  }
+
+  /** Like {@link #start}, with mutual TLS between the nodes, and for feeders and commands. */
+  static MixedVersionCluster startWithTls(PackagedProgram program, Path directory)
+      throws Exception {
+    MutualTlsCluster tls = new MutualTlsCluster(program, directory.resolve("cluster"));
+    program.runSuccessfully(
+        "cert", "client", "admin", "--role", "operator", "--dir", tls.caDirectory().toString());
+    return new MixedVersionCluster(program, tls.cluster(), tls.tlsOptions("admin")).startAndFeed();
+  }
+
+  private MixedVersionCluster startAndFeed() {
     // Purge the Raft log often, so that a node that loses its store needs a checkpoint.
-    Cluster nodes =
-        Cluster.onLoopback(program, directory.resolve("cluster"), 3, Ports.freeBase())
-            .set("raft.snapshot-interval", "5s")
-            .set("raft.kept-entries", 200)
-            .start();
-    nodes.awaitServing(1, 2, 3);
-    program
-        .inProcess()
-        .runSuccessfully(
-            "link", "put", "a", "2001:db8:a::/64", "--server", nodes.node(1).apiAddress());
-    nodes.feed(1, JsonPutLines.of(1, INITIAL_CLIENTS));
-    return new MixedVersionCluster(program, nodes);
+    nodes.set("raft.snapshot-interval", "5s").set("raft.kept-entries", 200).start();
+    try {
+      runOnAllNodes("", "link", "put", "a", "2001:db8:a::/64");
+      runOnAllNodes(JsonPutLines.of(1, INITIAL_CLIENTS), "feed", "json", "-");
+      return this;
+    } catch (RuntimeException | AssertionError e) {
+      close();
+      throw e;
+    }
+  }
+
+  private void runOnAllNodes(String input, String... arguments) {
+    PackagedProgram.CommandResult result =
+        program.inProcess().runWithInput(input, withOptions(nodes.serverOptions(), arguments));
+    assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
+  }
+
+  private String[] withOptions(List<String> options, String... arguments) {
+    return Stream.of(List.of(arguments), options, tlsOptions)
+        .flatMap(List::stream)
+        .toArray(String[]::new);
   }
 
   Cluster nodes() {
@@ -89,7 +121,8 @@ final class MixedVersionCluster implements AutoCloseable {
 
   /** Runs the action while a feeder continuously adds new clients. */
   void whileFeeding(Action action) throws Exception {
-    try (BackgroundFeeder feeder = BackgroundFeeder.start(nodes, clientCount + 1)) {
+    try (BackgroundFeeder feeder =
+        BackgroundFeeder.start(nodes, clientCount + 1, tlsOptions.toArray(String[]::new))) {
       action.run();
       clientCount = feeder.finish();
     }
@@ -123,30 +156,42 @@ final class MixedVersionCluster implements AutoCloseable {
         });
   }
 
+  /** Restarts all nodes without TLS. After that, use only {@link #nodes}. */
+  void restartWithoutTls() {
+    for (Node node : nodes.nodes()) {
+      assertThat(node.stop()).isZero();
+      Stream.of("tls.ca", "tls.crl", "tls.cert", "tls.key", "leasequery.tls-listen")
+          .forEach(node::unset);
+    }
+    nodes.start();
+  }
+
   /**
-   * Asserts that every node returns every client that was fed, and that all nodes hold the same
-   * data.
+   * Asserts that every node returns every client that was fed with exactly its lease, and that all
+   * nodes hold the same data.
    */
   void assertNothingLost() throws Exception {
-    Set<String> clients = new TreeSet<>();
-    IntStream.rangeClosed(1, clientCount)
-        .forEach(client -> clients.add(JsonPutLines.DUID_FORMAT.formatted(client)));
+    Map<String, Set<String>> fed = new TreeMap<>();
+    for (int client = 1; client <= clientCount; client++) {
+      fed.put(
+          JsonPutLines.DUID_FORMAT.formatted(client),
+          Set.of("address/20010db8000a0000%016x/128".formatted(0x1000 + client)));
+    }
     for (int node = 1; node <= 3; node++) {
       byte[] link = InetAddress.getByName(LINK).getAddress();
-      Set<String> returned = new TreeSet<>();
+      Map<String, Set<String>> returned = new TreeMap<>();
       SocketRequestor.send(nodes.node(node).leasequeryPort(), SocketRequestor.byLink(link, false))
           .clientData()
-          .forEach(data -> returned.add(data.client()));
-      assertThat(returned).as("n%d", node).isEqualTo(clients);
+          .forEach(data -> returned.put(data.client(), data.leases().keySet()));
+      assertThat(returned).as("n%d", node).isEqualTo(fed);
     }
-    nodes.assertHashesMatch();
+    runOnAllNodes("", "hash");
   }
 
   /** Raises the cluster level by one and returns the command's standard error. */
   String finalizeUpgrade() {
-    return program
-        .runSuccessfully("upgrade", "finalize", "--server", nodes.node(2).apiAddress())
-        .err();
+    List<String> server = List.of("--server", nodes.node(2).apiAddress());
+    return program.runSuccessfully(withOptions(server, "upgrade", "finalize")).err();
   }
 
   /** Raises the cluster level to the highest that the nodes support, and returns that level. */

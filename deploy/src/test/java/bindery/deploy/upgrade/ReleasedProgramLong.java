@@ -8,32 +8,35 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a rolling upgrade from a released version to this build, under feed and query load. {@code
- * deploy/upgrade} builds the release and passes the path of its tarball.
+ * Tests a rolling upgrade from the previous release to this build and back, with TLS, under feed
+ * and query load. {@code deploy/upgrade} builds the release and passes the path of its tarball.
  */
 final class ReleasedProgramLong {
   @Test
-  void upgrade_fromRelease_failsNoQueryAndLosesNothing(@TempDir Path directory) throws Exception {
+  void upgradeAndRollback_withTls_failNoQueryAndLoseNothing(@TempDir Path directory)
+      throws Exception {
     PackagedProgram released = MixedVersionCluster.unpackRelease(directory);
     PackagedProgram current = PackagedProgram.unpack(directory);
 
-    try (MixedVersionCluster cluster = MixedVersionCluster.start(released, directory)) {
-      cluster.whileFeeding(() -> cluster.restart(1, current));
-      cluster.assertNothingLost(); // one new node, two old ones
-      cluster.whileFeeding(() -> cluster.restart(2, current));
-      cluster.assertNothingLost(); // two new nodes, one old one
-      cluster.whileFeeding(
-          () -> {
-            cluster.restart(2, released); // not finalized yet, so rollback works
-            cluster.restart(2, current);
-            cluster.restart(3, current);
-          });
-      cluster.assertNothingLost();
-
+    try (MixedVersionCluster cluster = MixedVersionCluster.startWithTls(released, directory)) {
+      replaceEachNode(cluster, current);
+      replaceEachNode(cluster, released);
+      replaceEachNode(cluster, current);
       cluster.whileQuerying(
           IntStream.of(1, 2, 3), () -> cluster.whileFeeding(cluster::finalizeAllLevels));
       cluster.assertNothingLost();
+
+      cluster.restartWithoutTls();
       BackupCheck.run(current, directory, cluster.nodes().node(1).apiAddress());
+    }
+  }
+
+  /** Compares the leases and the hashes after each node, so also with both versions running. */
+  private static void replaceEachNode(MixedVersionCluster cluster, PackagedProgram next)
+      throws Exception {
+    for (int node : new int[] {1, 2, 3}) {
+      cluster.whileFeeding(() -> cluster.restart(node, next));
+      cluster.assertNothingLost();
     }
   }
 }

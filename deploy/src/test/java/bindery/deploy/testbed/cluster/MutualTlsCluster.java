@@ -77,6 +77,11 @@ public final class MutualTlsCluster implements AutoCloseable {
         .set("tls.key", from.resolve("n" + node + ".key"));
   }
 
+  /** Returns the nodes. The commands and feeders of that object need {@link #tlsOptions}. */
+  public Cluster cluster() {
+    return cluster;
+  }
+
   public Node node(int number) {
     return cluster.node(number);
   }

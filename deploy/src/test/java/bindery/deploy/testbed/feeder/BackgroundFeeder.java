@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Runs {@code bindery feed json} in the background and sends it 10 new clients per second until it
@@ -37,10 +38,12 @@ public final class BackgroundFeeder implements AutoCloseable {
    * Starts the feeder with the addresses of all nodes.
    *
    * @param first the number of the first client
+   * @param options further options of {@code bindery feed json}
    */
-  public static BackgroundFeeder start(Cluster cluster, int first) {
+  public static BackgroundFeeder start(Cluster cluster, int first, String... options) {
     String name = "feeder-" + cluster.feeders().size();
-    var feeder = new BackgroundFeeder(cluster.addFeeder(name, List.of("json", "-")), first);
+    List<String> arguments = Stream.concat(Stream.of("json", "-"), Stream.of(options)).toList();
+    var feeder = new BackgroundFeeder(cluster.addFeeder(name, arguments), first);
     var unused =
         feeder.sender.scheduleWithFixedDelay(
             feeder::sendNextClient, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
