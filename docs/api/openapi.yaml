@@ -163,7 +163,7 @@ components:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
     OtherError:
-      description: Any other failure. A node of version 0.6.0 or older has no HTTP API, and replies with status 404.
+      description: Any other failure.
       content:
         application/json:
           schema: {$ref: "#/components/schemas/Error"}
