@@ -105,8 +105,4 @@ public record NodeContent(
         histories.stream()
             .collect(Collectors.toMap(LeaseHistoryResponse::getAddress, history -> history)));
   }
-
-  public NodeContent withSources(List<SourceStatus> replacement) {
-    return new NodeContent(settings, links, replacement, holds, leases, histories);
-  }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -143,8 +144,8 @@ final class ConversionCrashLong {
     awaitCondition(node, () -> node.passes("/readyz"));
     leases.assertStoredBy(node);
     node.kill();
-    try (var entries = Files.newDirectoryStream(node.dataDirectory(), "store-of-level-*")) {
-      assertThat(entries)
+    try (Stream<Path> entries = Files.list(node.dataDirectory())) {
+      assertThat(entries.filter(entry -> entry.toString().contains("/store-of-level-")))
           .singleElement()
           .satisfies(
               kept ->
