@@ -26,6 +26,7 @@ import bindery.raft.Replica;
 import bindery.raft.model.ReplicaOptions;
 import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.row.Schema;
 import bindery.v1.AdminGrpc;
 import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;
@@ -66,8 +67,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
-/** Tests the admin service on a real single-node cluster whose software supports level 2. */
+/** Tests the admin service on a real single-node cluster whose software supports one more level. */
 final class AdminServiceTest {
+  private static final int LEVEL = Schema.LEVEL_MIN;
+  private static final int NEXT_LEVEL = LEVEL + 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Settings INITIAL_SETTINGS =
       Settings.newBuilder().setRetainEndedSeconds(86_400).build();
@@ -81,11 +84,11 @@ final class AdminServiceTest {
 
   AdminServiceTest(@TempDir Path directory) throws IOException {
     Member self = new Member("n1", FreePorts.nextAddress());
-    // Bootstrapped by a previous version, which supports only level 1.
-    try (Replica before = Replica.start(options(directory, self, 1), failures::add)) {
-      await().atMost(TIMEOUT).until(() -> level(before) == 1);
+    // Bootstrapped by the previous version.
+    try (Replica before = Replica.start(options(directory, self, LEVEL), failures::add)) {
+      await().atMost(TIMEOUT).until(() -> level(before) == LEVEL);
     }
-    replica = Replica.start(options(directory, self, 2), failures::add);
+    replica = Replica.start(options(directory, self, NEXT_LEVEL), failures::add);
     Settings configured = Settings.newBuilder().setRetainEndedSeconds(172_800).build();
     service =
         new AdminService(
@@ -121,7 +124,7 @@ final class AdminServiceTest {
 
   @BeforeEach
   void awaitBootstrap() {
-    await().atMost(TIMEOUT).until(() -> status().getLevel() == 1);
+    await().atMost(TIMEOUT).until(() -> status().getLevel() == LEVEL);
   }
 
   @AfterEach
@@ -193,14 +196,13 @@ final class AdminServiceTest {
   }
 
   @Test
-  void setSettings_retainHistoryBelowItsLevel_namesTheUpgrade() {
-    SetSettingsRequest request =
-        SetSettingsRequest.newBuilder().setRetainHistorySeconds(60).build();
+  void setSettings_retainHistory_changesOnlyThatRetention() {
+    var unused =
+        node.setSettings(SetSettingsRequest.newBuilder().setRetainHistorySeconds(7_200).build());
 
-    assertThatThrownBy(() -> node.setSettings(request))
-        .hasMessageContaining("FAILED_PRECONDITION")
-        .hasMessageContaining("bindery upgrade finalize");
-    assertThat(status().getSettingsMap()).containsEntry("retain-history", "24h");
+    assertThat(status().getSettingsMap())
+        .containsEntry("retain-history", "2h")
+        .containsEntry("retain-ended", "24h");
   }
 
   @Test
@@ -241,14 +243,14 @@ final class AdminServiceTest {
     FinalizeUpgradeResponse raised =
         node.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
     assertThat(raised.getRaised()).isTrue();
-    assertThat(raised.getLevel()).isEqualTo(2);
-    assertThat(status().getLevel()).isEqualTo(2);
-    assertThat(status().getLevelSupported()).isEqualTo(2);
+    assertThat(raised.getLevel()).isEqualTo(NEXT_LEVEL);
+    assertThat(status().getLevel()).isEqualTo(NEXT_LEVEL);
+    assertThat(status().getLevelSupported()).isEqualTo(NEXT_LEVEL);
 
     FinalizeUpgradeResponse again =
         node.finalizeUpgrade(FinalizeUpgradeRequest.getDefaultInstance());
     assertThat(again.getRaised()).isFalse();
-    assertThat(again.getLevel()).isEqualTo(2);
+    assertThat(again.getLevel()).isEqualTo(NEXT_LEVEL);
   }
 
   private Result propose(Command.Builder command) {

@@ -1,6 +1,5 @@
 package bindery.feed;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.Scheduler;
@@ -110,10 +109,7 @@ final class ChangeLinksHandlerTest {
   }
 
   @Test
-  void ownLinks_shareEntriesFromLevel8() throws Exception {
-    store.replayAt(7);
-    assertThat(call(puts(1, 2))).isEqualTo(Status.Code.UNIMPLEMENTED);
-    store.apply(ApplyFixture.level(LEVEL_SUPPORTED));
+  void ownLinks_shareEntries() throws Exception {
     long before = store.index();
 
     assertThat(call(puts(IntStream.rangeClosed(1, 6_000).toArray()))).isEqualTo(Status.Code.OK);

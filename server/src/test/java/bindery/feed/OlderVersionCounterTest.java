@@ -13,7 +13,6 @@ import bindery.log.v1.OpenSession;
 import bindery.log.v1.RemoveFeeder;
 import bindery.model.LeaseKey;
 import bindery.model.NodeApi;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
@@ -41,7 +40,6 @@ final class OlderVersionCounterTest {
 
   OlderVersionCounterTest(@TempDir Path directory) {
     store = new ApplyFixture(directory);
-    store.replayAt(BindingStore.LEVEL_SUPPORTED);
     var unused = store.addLink("one", "2001:db8:1::/64");
     feed = store.feed(session("a"));
     resync(grants(GRANTED));

@@ -1,6 +1,5 @@
 package bindery.feed;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -41,13 +40,12 @@ final class UnchangedFilterTest {
     long sent;
     long applied;
 
-    Session(Path directory, int level) {
-      this(directory, level, UnchangedFilter.TRACKED_MAX);
+    Session(Path directory) {
+      this(directory, UnchangedFilter.TRACKED_MAX);
     }
 
-    Session(Path directory, int level, int capacity) {
+    Session(Path directory, int capacity) {
       store = new ApplyFixture(directory);
-      store.replayAt(level);
       assertThat(store.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
       feed = store.feed("kea", "a");
       filter = new UnchangedFilter(store::view, "kea", "a", feed.session(), capacity);
@@ -95,7 +93,7 @@ final class UnchangedFilterTest {
 
   UnchangedFilterTest(@TempDir Path directory) {
     this.directory = directory;
-    session = new Session(directory.resolve("filtered"), LEVEL_SUPPORTED);
+    session = new Session(directory.resolve("filtered"));
   }
 
   @AfterEach
@@ -153,14 +151,6 @@ final class UnchangedFilterTest {
   }
 
   @Test
-  void belowTheLevel_everyExchangeIsSent() {
-    try (Session older = new Session(directory.resolve("older"), 4)) {
-      importAll(older);
-      importAll(older);
-    }
-  }
-
-  @Test
   void putAfterAnEndThatIsStillInFlight_isSent() {
     importAll(session);
 
@@ -173,7 +163,7 @@ final class UnchangedFilterTest {
 
   @Test
   void tooManyItemsInFlight_suspendTheFilter() {
-    try (Session small = new Session(directory.resolve("small"), LEVEL_SUPPORTED, 1)) {
+    try (Session small = new Session(directory.resolve("small"), 1)) {
       importAll(small);
 
       assertThat(small.send(List.of(BEGIN_SYNC, of(5, 10).end(lease(5)).item()))).isEqualTo(1);
@@ -258,7 +248,7 @@ final class UnchangedFilterTest {
     List<Item> journal = new ArrayList<>();
     long exchanges = 0;
     long logged = 0;
-    try (Session plain = new Session(directory.resolve("plain"), LEVEL_SUPPORTED)) {
+    try (Session plain = new Session(directory.resolve("plain"))) {
       for (int round = 0; round < 12; round++) {
         for (int i = 0; i < 25; i++) {
           journal.add(randomExchange(random, round / 2));

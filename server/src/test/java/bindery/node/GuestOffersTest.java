@@ -136,7 +136,7 @@ final class GuestOffersTest {
     await().atMost(TIMEOUT).until(() -> Instant.now().getEpochSecond() > second);
   }
 
-  // The grants of a feeder that is not live are not counted, just as those from before level 10.
+  // The grants of a feeder that is not live are not counted.
   @Test
   void quietOwnerWithOneLease_doesNotYield() throws Exception {
     feed(owner(), FeedOptions.DEFAULT, MANY_CLIENTS + 1, MANY_CLIENTS + 1, now);

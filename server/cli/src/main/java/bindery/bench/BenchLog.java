@@ -27,15 +27,15 @@ final class BenchLog {
   private long index;
   private long sequence;
 
-  /** Bootstraps an empty store at that level, with the data's links and one feeder session. */
-  BenchLog(BindingStore store, int level, BenchData data) {
+  /** Bootstraps an empty store, with the data's links and one feeder session. */
+  BenchLog(BindingStore store, BenchData data) {
     this.store = store;
     var unused =
         apply(
             command()
                 .setSetCluster(
                     SetCluster.newBuilder()
-                        .setLevel(level)
+                        .setLevel(BindingStore.LEVEL_SUPPORTED)
                         .setSettings(
                             Settings.newBuilder().setRetainHistorySeconds(Integer.MAX_VALUE)))
                 .build());
@@ -51,7 +51,9 @@ final class BenchLog {
   }
 
   private Command.Builder command() {
-    return Command.newBuilder().setLevel(1).setProposedAtMillis(START_MILLIS + index * 1_000);
+    return Command.newBuilder()
+        .setLevel(BindingStore.LEVEL_SUPPORTED)
+        .setProposedAtMillis(START_MILLIS + index * 1_000);
   }
 
   /** Returns the cluster time of the next entry, in seconds since 1970. */

@@ -29,23 +29,20 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code bindery bench history}, which measures what lease history costs the feed, and
- * how lookups and disk use grow with it. Each comparison alternates between two stores.
+ * Implements {@code bindery bench history}, which measures the CPU time of updates that write lease
+ * history, and how lookups and disk use grow with it.
  *
- * <p>For the cost, both stores apply the same entries, and the CPU time of applying is compared. A
- * tenth of the updates are releases, and nearly as many are new grants. A lookup's time is the
- * median of 2,001 lookups of a random prefix with ten periods. A record's size is that of the
- * history column family's files, divided by the records. Each record has an address, a prefix and
- * relay data.
+ * <p>The CPU time is that of applying the log entries. A tenth of the updates are releases, and
+ * nearly as many are new grants. Lookups alternate between a small and a large store. A lookup's
+ * time is the median of 2,001 lookups of a random prefix with ten periods. A record's size is that
+ * of the history column family's files, divided by the records. Each record has an address, a
+ * prefix and relay data.
  */
 @picocli.CommandLine.Command(
     name = "history",
     description = "Measures the cost of lease history on new stores, without Raft or network.",
     mixinStandardHelpOptions = true)
 final class HistoryBench implements Callable<Integer> {
-  /** The last level that stores nothing about former holders. It keeps its records in memory. */
-  private static final int LEVEL_WITHOUT_HISTORY = 2;
-
   private static final int PER_ENTRY = 250;
   private static final int UPDATES_PER_CLIENT = 4;
   private static final int UPDATES_PER_RELEASE = 10;
@@ -98,42 +95,33 @@ final class HistoryBench implements Callable<Integer> {
     return BindingStore.open(directory.resolve(name), StoreOptions.DEFAULT);
   }
 
-  /** Applies the same renewals, releases and new grants with and without history. */
+  /** Applies renewals, releases and new grants. */
   private void measureFeed(BenchData data) {
-    try (BindingStore without = open("without");
-        BindingStore with = open("with")) {
-      List<BenchLog> logs =
-          List.of(
-              new BenchLog(without, LEVEL_WITHOUT_HISTORY, data),
-              new BenchLog(with, BindingStore.LEVEL_SUPPORTED, data));
-      logs.forEach(log -> grantAll(log, data));
+    try (BindingStore store = open("feed")) {
+      BenchLog log = new BenchLog(store, data);
+      grantAll(log, data);
       BitSet released = new BitSet();
-      long[] cpuNanos = new long[2];
+      long cpuNanos = 0;
       long entries = Math.max(1, (long) data.clients() * UPDATES_PER_CLIENT / PER_ENTRY);
       for (long entry = 0; entry < entries; entry++) {
         List<Item> items = new ArrayList<>();
         while (items.size() < PER_ENTRY) {
           int client = random.nextInt(data.clients());
-          Item grant = data.exchange(client, logs.get(0).now());
+          Item grant = data.exchange(client, log.now());
           released.set(client, !released.get(client) && random.nextInt(UPDATES_PER_RELEASE) == 0);
           items.add(released.get(client) ? release(grant) : grant);
         }
-        for (int turn = 0; turn < 2; turn++) {
-          int store = (int) ((entry + turn) % 2);
-          Command command = logs.get(store).entry(items);
-          long before = threads.getCurrentThreadCpuTime();
-          var unused = logs.get(store).apply(command);
-          cpuNanos[store] += threads.getCurrentThreadCpuTime() - before;
-        }
+        Command command = log.entry(items);
+        long before = threads.getCurrentThreadCpuTime();
+        var unused = log.apply(command);
+        cpuNanos += threads.getCurrentThreadCpuTime() - before;
       }
       double updates = (double) entries * PER_ENTRY;
       BenchOutput.print(
           spec,
-          "{\"bench\":\"history\",\"what\":\"feed\",\"updates\":%.0f,\"cpu_microseconds_without\":%.2f,\"cpu_microseconds_with\":%.2f,\"ratio\":%.3f}%n",
+          "{\"bench\":\"history\",\"what\":\"feed\",\"updates\":%.0f,\"cpu_microseconds_with\":%.2f}%n",
           updates,
-          cpuNanos[0] / 1e3 / updates,
-          cpuNanos[1] / 1e3 / updates,
-          (double) cpuNanos[1] / cpuNanos[0]);
+          cpuNanos / 1e3 / updates);
     }
   }
 
@@ -191,7 +179,7 @@ final class HistoryBench implements Callable<Integer> {
 
   /** Grants and releases each client's two leases several times, writing one record each. */
   private static void writeRecords(BindingStore store, BenchData data) {
-    BenchLog log = new BenchLog(store, BindingStore.LEVEL_SUPPORTED, data);
+    BenchLog log = new BenchLog(store, data);
     // A prime step visits each client once, and keeps neighbours in the log from compressing well.
     long step = 2_147_483_647;
     List<Item> items = new ArrayList<>();

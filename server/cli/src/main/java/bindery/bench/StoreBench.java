@@ -73,7 +73,7 @@ final class StoreBench implements Callable<Integer> {
     }
     BenchData data = clients.dataWithOffset(0);
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
-      BenchLog log = new BenchLog(store, BindingStore.LEVEL_SUPPORTED, data);
+      BenchLog log = new BenchLog(store, data);
       measure("fresh", log, data, clients.count(), i -> i);
       SplittableRandom random = new SplittableRandom(1);
       if (renewals > 0) {

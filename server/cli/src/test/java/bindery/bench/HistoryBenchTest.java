@@ -21,6 +21,7 @@ final class HistoryBenchTest {
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.out())
         .contains("\"what\":\"feed\",\"updates\":2000,", "\"what\":\"lookup\",\"records\":10010,")
+        .containsPattern("\"cpu_microseconds_with\":[0-9.]*[1-9]")
         .containsPattern("\"bytes_per_record\":[1-9]");
     assertThat(CommandRun.of("bench", "history", directory).err()).contains("already exists");
   }

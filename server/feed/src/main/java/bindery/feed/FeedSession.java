@@ -16,6 +16,7 @@ import bindery.model.Bytes;
 import bindery.model.LineLimit;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
+import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalPriority;
 import bindery.store.StoreView;
 import bindery.v1.Batch;
@@ -276,7 +277,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
         proposer
             .propose(
                 Command.newBuilder()
-                    .setLevel(ProposedEntry.LEVEL)
+                    .setLevel(CommandLevel.ANY)
                     .setOpenSession(CheckFeederHandler.toCommand(open, previous))
                     .build())
             .whenComplete((result, error) -> onOpened(open, opened, result, error));

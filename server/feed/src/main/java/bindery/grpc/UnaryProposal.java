@@ -2,6 +2,7 @@ package bindery.grpc;
 
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
+import bindery.raft.model.CommandLevel;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.util.function.Function;
@@ -23,7 +24,7 @@ public final class UnaryProposal {
       Function<Result, T> toResponse) {
     var unused =
         proposer
-            .propose(command.setLevel(1).build())
+            .propose(command.setLevel(CommandLevel.ANY).build())
             .whenComplete((result, failure) -> respond(result, failure, response, toResponse));
   }
 

@@ -13,7 +13,6 @@ import static bindery.query.QueryStoreFixture.client;
 import static bindery.query.QueryStoreFixture.delegated;
 import static bindery.query.QueryStoreFixture.exchange;
 import static bindery.query.QueryStoreFixture.hex;
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -325,15 +324,11 @@ final class ActiveQueryTest {
     }
   }
 
-  // Before level 4 a node knows only what it applied since its start.
-  @ParameterizedTest(name = "level {0}")
-  @CsvSource({"1, 12", "3, 12", "4, 0", LEVEL_SUPPORTED + ", 0"})
-  void startTime_beforeARestart_isMissingBelowLevelFour(
-      int level, int status, @TempDir Path directory) throws IOException {
+  @Test
+  void startTime_beforeARestart_isServed(@TempDir Path directory) throws IOException {
     fixture.start();
     try (QueryStoreFixture old =
-            QueryStoreFixture.open(directory, level)
-                .link("a", List.of("2001:db8:a::/64"), List.of());
+            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of());
         LeasequeryFixture other = new LeasequeryFixture(old)) {
       Lease lease = address("2001:db8:a::1", 3_600, 7_200);
       old.feed(relayedExchange(1, RELAY).addLeases(lease))
@@ -347,7 +342,7 @@ final class ActiveQueryTest {
         String options = lqQuery(3, ANY, option(53, RELAY)) + BASE_TIME + time(101, NOW + 1);
         Message reply = requestor.send(active(7, options)).read();
 
-        assertThat(reply.status()).isEqualTo(status);
+        assertThat(reply.status()).isZero();
         assertThat(baseTime(reply)).isEqualTo(NOW + 10);
       }
     }
@@ -398,16 +393,14 @@ final class ActiveQueryTest {
   }
 
   // Each client has several leases, so they exceed what may be pending for one requestor.
-  @ParameterizedTest(name = "level {0}")
-  @CsvSource({"3", "4", "" + LEVEL_SUPPORTED})
+  @Test
   @Tag("slow")
-  void requestor_thatPausesWhileItsClientsLeave_getsEveryLease(int level, @TempDir Path directory)
+  void requestor_thatPausesWhileItsClientsLeave_getsEveryLease(@TempDir Path directory)
       throws IOException {
     fixture.start();
     int clients = 10_000;
     try (QueryStoreFixture own =
-            QueryStoreFixture.open(directory, level)
-                .link("a", List.of("2001:db8:a::/64"), List.of());
+            QueryStoreFixture.open(directory).link("a", List.of("2001:db8:a::/64"), List.of());
         LeasequeryFixture other = new LeasequeryFixture(own)) {
       other.active = fixture.active;
       other.start();

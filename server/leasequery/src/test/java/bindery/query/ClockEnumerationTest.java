@@ -8,7 +8,6 @@ import bindery.log.v1.Command;
 import bindery.log.v1.RemoveFeeder;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
@@ -52,7 +51,7 @@ final class ClockEnumerationTest extends ClockTestBase {
   }
 
   ClockEnumerationTest(@TempDir Path directory) {
-    super(directory, BindingStore.LEVEL_SUPPORTED);
+    super(directory);
   }
 
   static List<Arguments> faults() {

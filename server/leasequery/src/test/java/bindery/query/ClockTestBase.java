@@ -31,8 +31,8 @@ abstract class ClockTestBase {
   private final byte[] page = new byte[Answer.PAGE_BYTES_MIN];
   long nodeClock = QueryStoreFixture.NOW + 3L * YEAR;
 
-  ClockTestBase(Path directory, int level) {
-    store = QueryStoreFixture.withoutIdentity(directory).at(nodeClock).bootstrap(level);
+  ClockTestBase(Path directory) {
+    store = QueryStoreFixture.withoutIdentity(directory).at(nodeClock).bootstrap();
     node = RequestorMirror.Node.on(store);
   }
 

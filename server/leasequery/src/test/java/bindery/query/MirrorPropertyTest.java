@@ -9,7 +9,6 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.RemoteId;
-import bindery.store.BindingStore;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.nio.file.Path;
@@ -32,7 +31,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MirrorPropertyTest {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");
   private static final int ROUNDS = 25;
-  private static final int UPGRADE_ROUND = 12;
 
   static IntStream seeds() {
     // With seed 91, a lease moves to its client's other line and expires before it is reported.
@@ -69,27 +67,19 @@ final class MirrorPropertyTest {
     return mirrors;
   }
 
-  /**
-   * Every third seed starts at level 3 and is upgraded, and the others start at level 4 or the
-   * newest. Every other seed has large bindings.
-   */
+  /** Every other seed has large bindings. */
   @ParameterizedTest(name = "seed {0}")
   @MethodSource("seeds")
   void mirror_equalsAFreshBulkAnswer(int seed, @TempDir Path directory) {
     Random random = new Random(seed);
-    boolean isUpgraded = seed % 3 == 2;
-    int level = seed % 12 < 3 ? 4 : BindingStore.LEVEL_SUPPORTED;
     List<RequestorMirror> mirrors = mirrors(seed % 2 == 1);
-    try (QueryStoreFixture store = QueryStoreFixture.open(directory, isUpgraded ? 3 : level)) {
+    try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
       RandomChangeGenerator changes = new RandomChangeGenerator(store, random, seed % 2 == 1);
       changes.advance(1);
       RequestorMirror.Node node = RequestorMirror.Node.on(store);
       int compared = 0;
       try {
         for (int round = 0; round < ROUNDS; round++) {
-          if (round == UPGRADE_ROUND) {
-            store.level(level);
-          }
           disturb(changes, mirrors, node, random);
           if (random.nextInt(10) == 0) {
             stop(node, mirrors);
@@ -104,10 +94,8 @@ final class MirrorPropertyTest {
       assertThat(compared).as("compared leases").isGreaterThan(ROUNDS * 2);
     }
     // A server that always answered DataMissing would pass the comparisons too.
-    if (!isUpgraded) {
-      assertThat(mirrors.stream().flatMap(mirror -> mirror.dataMissingReasons().stream()))
-          .allMatch(reason -> reason.contains("the links that this query selects have changed"));
-    }
+    assertThat(mirrors.stream().flatMap(mirror -> mirror.dataMissingReasons().stream()))
+        .allMatch(reason -> reason.contains("the links that this query selects have changed"));
   }
 
   private static void disturb(
@@ -136,8 +124,6 @@ final class MirrorPropertyTest {
       List<RequestorMirror> mirrors,
       RequestorMirror.Node node,
       String round) {
-    // After a restart at level 3, the history starts one second after the next entry.
-    changes.advance(1);
     changes.advance(1);
     long now = DhcpTime.ofUnixSeconds(changes.now());
     node.active().runPeriodicCheck();

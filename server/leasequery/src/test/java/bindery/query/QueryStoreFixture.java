@@ -42,7 +42,6 @@ import java.util.concurrent.CompletionStage;
 
 /**
  * Populates a real binding store for query tests by applying log entries directly, without Raft.
- * The store has the newest level, unless the test names another.
  */
 public final class QueryStoreFixture implements AutoCloseable {
   /** The cluster's DUID, the same as in the wire test vectors. */
@@ -69,16 +68,12 @@ public final class QueryStoreFixture implements AutoCloseable {
 
   /** Gives the store a cluster identity and the newest level. */
   public QueryStoreFixture bootstrap() {
-    return bootstrap(BindingStore.LEVEL_SUPPORTED);
-  }
-
-  QueryStoreFixture bootstrap(int level) {
     var unused =
         apply(
             Command.newBuilder()
                 .setSetCluster(
                     SetCluster.newBuilder()
-                        .setLevel(level)
+                        .setLevel(BindingStore.LEVEL_SUPPORTED)
                         .setIdentity(
                             Identity.newBuilder()
                                 .setCluster("test")
@@ -103,11 +98,6 @@ public final class QueryStoreFixture implements AutoCloseable {
   /** Opens a bootstrapped store with one feeder session. */
   public static QueryStoreFixture open(Path directory) {
     return neverFed(directory).openSession();
-  }
-
-  /** Opens a store with one feeder session at that cluster level. */
-  public static QueryStoreFixture open(Path directory, int level) {
-    return withoutIdentity(directory).bootstrap(level).openSession();
   }
 
   private QueryStoreFixture openSession() {
@@ -330,18 +320,6 @@ public final class QueryStoreFixture implements AutoCloseable {
   /** Applies an entry that only advances cluster time. */
   public QueryStoreFixture tick() {
     apply(Command.newBuilder().setBarrier(Barrier.getDefaultInstance()));
-    return this;
-  }
-
-  /** Raises the cluster level. */
-  public QueryStoreFixture level(int level) {
-    try (StoreView view = store.view()) {
-      if (level < view.rules().level()) {
-        throw new IllegalArgumentException(
-            "cannot lower the level to " + level + "; open the store at that level");
-      }
-    }
-    apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level)));
     return this;
   }
 

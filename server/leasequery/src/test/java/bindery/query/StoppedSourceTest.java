@@ -1,6 +1,5 @@
 package bindery.query;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -20,10 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,31 +27,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the answers while a server or its feeder has stopped, and after it reports again. */
 final class StoppedSourceTest extends ClockTestBase {
-  // Marks the tests that start at level 7, and not at the newest.
-  private static final String CHOOSES_LEVEL = "chooses-level";
-
   private static final int DAY = 24 * HOUR;
   private static final int TICK = 30;
 
   private final ClockedServer kea;
 
   StoppedSourceTest(@TempDir Path directory) {
-    super(directory, 7);
+    super(directory);
     kea = addServer("a");
   }
 
-  @BeforeEach
-  void upgrade(TestInfo test) {
-    if (!test.getTags().contains(CHOOSES_LEVEL)) {
-      store.level(LEVEL_SUPPORTED);
-    }
-  }
-
-  @ParameterizedTest
-  @ValueSource(ints = {7, LEVEL_SUPPORTED})
-  @Tag(CHOOSES_LEVEL)
-  void outage_leasesAgeOnlyWhileTheClusterRuns_untilTheServerReports(int level) {
-    store.level(level);
+  @Test
+  void outage_leasesAgeOnlyWhileTheClusterRuns_untilTheServerReports() {
     kea.grant(1, 100);
     kea.grant(2, 500);
     kea.grant(3, HOUR);
@@ -71,11 +54,8 @@ final class StoppedSourceTest extends ClockTestBase {
     assertThat(read(StoreView::clocks).isUncertain()).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {7, LEVEL_SUPPORTED})
-  @Tag(CHOOSES_LEVEL)
-  void serverStoppedWhileAhead_losesItsLead_andNoLifetimeExceedsTheGrant(int level) {
-    store.level(level);
+  @Test
+  void serverStoppedWhileAhead_losesItsLead_andNoLifetimeExceedsTheGrant() {
     kea.grant(1, HOUR);
     kea.advance(DAY);
     kea.grant(2, 600);
@@ -199,10 +179,8 @@ final class StoppedSourceTest extends ClockTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({"7, true", LEVEL_SUPPORTED + ", true", LEVEL_SUPPORTED + ", false"})
-  @Tag(CHOOSES_LEVEL)
-  void reportAfterAnOutage_correctsASubscribersLifetimes(int level, boolean staysConnected) {
-    store.level(level);
+  @ValueSource(booleans = {true, false})
+  void reportAfterAnOutage_correctsASubscribersLifetimes(boolean staysConnected) {
     kea.grant(1, 300);
     kea.grant(2, HOUR);
     long end = DhcpTime.ofUnixSeconds(nodeClock) + HOUR;
@@ -255,32 +233,21 @@ final class StoppedSourceTest extends ClockTestBase {
     assertThat(byLink(kea)).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource({"7, false", LEVEL_SUPPORTED + ", true"})
-  @Tag(CHOOSES_LEVEL)
-  void purge_keepsTheLeasesOfAStoppedFeeder_fromLevel8(int level, boolean isKept) {
-    store.level(level);
+  @Test
+  void purge_keepsTheLeasesOfAStoppedFeeder() {
     kea.grant(1, 300);
 
     run((int) read(StoreView::effectiveSettings).getRetainEndedSeconds() + HOUR, () -> {});
     store.finishJobs();
 
     assertThat(read(view -> view.bindingsOf(Ipv6Address.parse(kea.address(1)))).size())
-        .isEqualTo(isKept ? 1 : 0);
+        .isEqualTo(1);
   }
 
-  @ParameterizedTest(name = "level {0}: {1} leases omitted, {2} sent")
-  @CsvSource({
-    LEVEL_SUPPORTED + ", 21, 1, 22",
-    LEVEL_SUPPORTED + ", 21, 20, 41",
-    LEVEL_SUPPORTED + ", 21, 21, 21",
-    LEVEL_SUPPORTED + ", 20, 1, 1",
-    "7, 21, 1, 1"
-  })
-  @Tag(CHOOSES_LEVEL)
+  @ParameterizedTest(name = "{0} leases omitted, {1} sent")
+  @CsvSource({"21, 1, 22", "21, 20, 41", "21, 21, 21", "20, 1, 1"})
   void serverReclaimsWhileAhead_sweepOfMoreThanHalfAnd20IsHeld(
-      int level, int omitted, int sent, int remaining) {
-    store.level(level);
+      int omitted, int sent, int remaining) {
     IntStream.range(0, omitted).forEach(host -> kea.grant(host, HOUR));
     kea.advance(DAY);
     IntStream.range(0, sent).forEach(host -> kea.grant(100 + host, HOUR));

@@ -210,11 +210,7 @@ final class NodeHealth implements Readiness {
             "no source is being fed, so the data may be outdated (see bindery source list)");
       }
       return WithheldReason.forAllQueries(view)
-          .map(
-              reason ->
-                  reason == WithheldReason.CLOCK
-                      ? "cluster time has jumped ahead of the DHCPv6 servers' clocks"
-                      : "no source has completed its first resync");
+          .map(reason -> "no source has completed its first resync");
     }
   }
 

@@ -280,16 +280,4 @@ final class HistoryLookupTest {
     assertThatThrownBy(() -> history(request().setAddress("02:00:00:00:00:01")))
         .hasMessageContaining("not an IPv6 address or prefix");
   }
-
-  @Test
-  void history_beforeTheUpgradeIsFinalized_isUnknownAndSaysWhy(@TempDir Path directory) {
-    try (LookupFixture old = new LookupFixture(QueryStoreFixture.open(directory, 4))) {
-      old.store.at(START + 100).tick();
-      LeaseHistoryResponse history = old.lookup.history(request().build(), LookupFixture.CALLER);
-
-      assertThat(history.getVacantList()).isEmpty();
-      assertThat(history.getUnknownList()).isNotEmpty();
-      assertThat(history.getSummary().getWarnings(0)).contains("bindery upgrade finalize");
-    }
-  }
 }

@@ -7,7 +7,6 @@ import bindery.simulator.day.DayRunner;
 import bindery.simulator.judge.Score;
 import bindery.simulator.judge.Scores;
 import bindery.simulator.judge.Story;
-import bindery.store.BindingStore;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -274,13 +273,11 @@ final class ScriptedDaysTest {
   }
 
   @Test
-  void finalize_raisesTheLevel() {
-    var unused = play("kea-csv", "0 finalize 600");
+  void finalize_withOnlyOneLevel_changesNoScore() {
+    String failure = "120 power-off A 600";
 
-    assertThat(text())
-        .contains(
-            "from level %s to level %s"
-                .formatted(BindingStore.LEVEL_SUPPORTED - 1, BindingStore.LEVEL_SUPPORTED));
+    assertThat(play("kea-csv", "0 finalize 600; " + failure).toString())
+        .isEqualTo(play("kea-csv", failure).toString());
   }
 
   @ParameterizedTest

@@ -2,8 +2,6 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.kea.ha.options.TrackingLimits;
-import bindery.store.BindingStore;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -14,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   HaReplacedLeaseTest(@TempDir Path directory) {
-    super(directory, 8, TrackingLimits.DEFAULT);
+    super(directory);
   }
 
   @ParameterizedTest
@@ -37,7 +35,6 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   @Test
   void restartOfTheStandby_doesNotRestoreTheLease() {
-    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
     SimulatedLease reserved = replaceOnFirstServer();
 
     simulation.restartServer(1);
@@ -48,7 +45,6 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   @Test
   void restartOfThePrimary_whichFetchesTheOldCopy_doesNotRestoreTheLease() {
-    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
     SimulatedLease reserved = replaceOnFirstServer();
 
     simulation.restartServer(0);
@@ -59,7 +55,6 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   @Test
   void releaseOfTheNewPrefix_doesNotRestoreTheLease() {
-    simulation.cluster.setLevel(BindingStore.LEVEL_SUPPORTED);
     grant(replaceOnFirstServer().withState(SimulatedLease.State.RELEASED));
 
     simulation.reconcile(0);
@@ -67,10 +62,8 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     assertLeases();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
-  void renewalByTheStandby_restoresTheLease(int level) {
-    simulation.cluster.setLevel(level);
+  @Test
+  void renewalByTheStandby_restoresTheLease() {
     SimulatedLease reserved = replaceOnFirstServer();
     SimulatedLease renewed = lease(1, 0);
     second.put(renewed);
@@ -109,10 +102,8 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     assertLeases(older, newer);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
-  void grantOfAPartitionedServer_outlastsTheEndOfAnotherClientsLease(int level) {
-    simulation.cluster.setLevel(level);
+  @Test
+  void grantOfAPartitionedServer_outlastsTheEndOfAnotherClientsLease() {
     simulation.servers.forEach(kea -> kea.unsentUpdates++);
     SimulatedLease ofOtherClient = lease(1, 5).withClient(3);
     SimulatedLease older = lease(1, 10);

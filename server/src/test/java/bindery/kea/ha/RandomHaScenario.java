@@ -3,7 +3,6 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
-import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -68,8 +67,7 @@ final class RandomHaScenario {
 
   /** Runs consecutive seeds on one store. A failure names its seed, and lists the events. */
   static void run(Path directory, long firstSeed, int count) {
-    try (SimulatedCluster cluster =
-        new SimulatedCluster(directory.resolve("store"), BindingStore.LEVEL_SUPPORTED)) {
+    try (SimulatedCluster cluster = new SimulatedCluster(directory.resolve("store"))) {
       for (long seed = firstSeed; seed < firstSeed + count; seed++) {
         RandomHaScenario scenario =
             new RandomHaScenario(cluster, directory.resolve("seed" + seed), seed);

@@ -12,6 +12,7 @@ import bindery.log.v1.RemoveSource;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
+import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.row.BindingRecord;
@@ -30,22 +31,14 @@ final class SimulatedCluster implements AutoCloseable {
   private final ApplyFixture store;
   private VirtualScheduler time =
       new VirtualScheduler((ApplyFixture.START + ApplyFixture.NOW) * 1_000);
-  private int level;
 
-  SimulatedCluster(Path directory, int level) {
+  SimulatedCluster(Path directory) {
     store = new ApplyFixture(directory);
-    store.replayAt(level);
-    this.level = level;
     store.addLink("access", "2001:db8::/64");
   }
 
-  void setLevel(int newLevel) {
-    level = newLevel;
-    store.apply(ApplyFixture.level(newLevel));
-  }
-
   StatusResponse status() {
-    return StatusResponse.newBuilder().setLevel(level).build();
+    return StatusResponse.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED).build();
   }
 
   /**

@@ -1,6 +1,5 @@
 package bindery.kea.ha;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
@@ -14,14 +13,10 @@ abstract class SimulatedPairTestBase {
   final SimulatedKea first;
   final SimulatedKea second;
 
-  SimulatedPairTestBase(Path directory, int level, TrackingLimits limits) {
+  SimulatedPairTestBase(Path directory, TrackingLimits limits) {
     simulation =
         new HaSimulation(
-            new SimulatedCluster(directory.resolve("store"), level),
-            directory,
-            new Random(1),
-            limits,
-            2);
+            new SimulatedCluster(directory.resolve("store")), directory, new Random(1), limits, 2);
     first = simulation.servers.get(0);
     second = simulation.servers.get(1);
     simulation.startFeeder(0, false);
@@ -30,7 +25,7 @@ abstract class SimulatedPairTestBase {
   }
 
   SimulatedPairTestBase(Path directory) {
-    this(directory, LEVEL_SUPPORTED, TrackingLimits.DEFAULT);
+    this(directory, TrackingLimits.DEFAULT);
   }
 
   @AfterEach

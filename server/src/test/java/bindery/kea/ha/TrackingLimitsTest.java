@@ -1,6 +1,5 @@
 package bindery.kea.ha;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
@@ -16,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class TrackingLimitsTest extends SimulatedPairTestBase {
 
   TrackingLimitsTest(@TempDir Path directory) {
-    super(directory, LEVEL_SUPPORTED, new TrackingLimits(1, 100));
+    super(directory, new TrackingLimits(1, 100));
   }
 
   @Test

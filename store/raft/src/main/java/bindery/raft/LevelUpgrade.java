@@ -6,12 +6,10 @@ import bindery.raft.peer.PeerHeartbeats.Reply;
 import bindery.store.StoreView;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 
 /**
  * Raises the cluster level by one if all members support it, and describes the result.
@@ -67,18 +65,6 @@ public record LevelUpgrade(
         .thenApply(unused -> new LevelUpgrade(target, supported, true, List.of()));
   }
 
-  /**
-   * Returns the level of a new cluster: the highest that this node and all members seen so far
-   * support. An older member that appears later stops with an error.
-   */
-  static int initialLevel(
-      int supported, Collection<String> others, Function<String, Optional<Reply>> lastReply) {
-    return others.stream()
-        .flatMap(other -> lastReply.apply(other).stream())
-        .mapToInt(other -> Math.max(1, other.progress().getLevelSupported()))
-        .reduce(supported, Math::min);
-  }
-
   static Optional<String> obstacle(
       String member, Optional<Reply> lastReply, int target, long nowNanos) {
     if (lastReply.isEmpty()) {
@@ -94,11 +80,7 @@ public record LevelUpgrade(
     return supported >= target
         ? Optional.empty()
         : Optional.of(
-            "member "
-                + member
-                + (supported == 0 ? " reports no supported level" : " supports level " + supported)
-                + " (expected "
-                + target
-                + " or above)");
+            "member %s supports level %s (expected %s or above)"
+                .formatted(member, supported, target));
   }
 }

@@ -7,6 +7,7 @@ import bindery.log.v1.Result;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.member.LeadershipTransfer;
 import bindery.raft.model.ApplyLag;
+import bindery.raft.model.CommandLevel;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.FlowControlStatus;
 import bindery.raft.model.MemberChange;
@@ -208,7 +209,7 @@ public final class Replica implements ReplicatedStore, AutoCloseable {
     long token = TOKENS.nextLong() | 1; // never 0
     return propose(
             Command.newBuilder()
-                .setLevel(1)
+                .setLevel(CommandLevel.ANY)
                 .setBarrier(Barrier.newBuilder().setKeep(token))
                 .build())
         .thenApply(result -> new PinnedRevision(token, result.getRevision()));

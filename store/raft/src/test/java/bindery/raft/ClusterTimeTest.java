@@ -10,6 +10,7 @@ import bindery.peer.v1.ProposeRequest;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.MemberClocks;
 import bindery.raft.peer.Peers;
+import bindery.raft.propose.BootstrapGate;
 import bindery.raft.propose.ClockGatedLeadership;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.FlowControl;
@@ -140,7 +141,7 @@ class ClusterTimeTest {
         new MemberClocks(Instant::now, System::nanoTime, () -> List.of("n2", "n3"));
     try (TestCluster cluster = new TestCluster(directory, 1).startAll();
         Peers peers = new Peers("n1", cluster.members(), Optional.empty())) {
-      cluster.leader();
+      TestCluster.propose(cluster.get("n1"), TestCluster.barrier()); // waits for the bootstrap
       RatisServer ratis = cluster.get("n1").parts().ratis;
       ClockGatedLeadership leadership = new ClockGatedLeadership(ratis, clocks);
       try (ProposalDispatcher proposer =
@@ -158,7 +159,8 @@ class ClusterTimeTest {
               timer,
               executor,
               TestCluster.TIMEOUT,
-              new CommandLimits(BindingStore.LEVEL_SUPPORTED))) {
+              new CommandLimits(BindingStore.LEVEL_SUPPORTED),
+              new BootstrapGate(cluster.get("n1").store()))) {
         CompletableFuture<Result> result = proposer.propose(TestCluster.link("a"));
         assertThat(forward(proposer).getOutcome())
             .as("another member's proposal is returned for a retry")

@@ -13,9 +13,7 @@ import bindery.store.StoreView;
 import bindery.store.rocks.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +23,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests level upgrades in a cluster whose members support different levels. */
 class LevelUpgradeTest {
+  private static final int OLD = 11;
+  private static final int NEW = 12;
+
   /** The nodes that run the older version. */
   private final Set<String> older = ConcurrentHashMap.newKeySet();
 
@@ -34,13 +35,13 @@ class LevelUpgradeTest {
 
   private ReplicaOptions withVersion(ReplicaOptions options) {
     StoreOptions store = options.store();
-    int level = older.contains(options.identity().node()) ? 1 : 2;
+    int level = older.contains(options.identity().node()) ? OLD : NEW;
     return TestReplicaOptions.with(
         options, new StoreOptions(store.cacheBytes(), store.memtableBytes(), level));
   }
 
   /** Bootstraps a cluster on the older version, then upgrades all nodes but n3. */
-  private TestCluster bootstrapAtLevel1(Path directory) throws IOException {
+  private TestCluster bootstrapAtOldLevel(Path directory) throws IOException {
     older.addAll(List.of("n1", "n2", "n3"));
     TestCluster cluster = cluster(directory).startAll();
     awaitBootstrapped(cluster);
@@ -65,7 +66,7 @@ class LevelUpgradeTest {
   private static void awaitBootstrapped(TestCluster cluster) {
     await()
         .atMost(TestCluster.TIMEOUT)
-        .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == 1));
+        .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == OLD));
   }
 
   private static void awaitObstacles(Replica replica, String... obstacles) {
@@ -77,10 +78,11 @@ class LevelUpgradeTest {
   @Test
   void upgradeLevel_oneOlderMember_isBlockedUntilItIsUpgraded(@TempDir Path directory)
       throws Exception {
-    try (TestCluster cluster = bootstrapAtLevel1(directory)) {
-      awaitObstacles(cluster.get("n1"), "member n3 supports level 1 (expected 2 or above)");
-      assertThat(attempt(cluster.get("n3"))).isEqualTo(new LevelUpgrade(1, 1, false, List.of()));
-      assertThat(level(cluster.get("n1"))).isEqualTo(1);
+    try (TestCluster cluster = bootstrapAtOldLevel(directory)) {
+      awaitObstacles(cluster.get("n1"), "member n3 supports level 11 (expected 12 or above)");
+      assertThat(attempt(cluster.get("n3")))
+          .isEqualTo(new LevelUpgrade(OLD, OLD, false, List.of()));
+      assertThat(level(cluster.get("n1"))).isEqualTo(OLD);
 
       cluster.stop("n3");
       older.clear();
@@ -88,8 +90,9 @@ class LevelUpgradeTest {
       await().atMost(TestCluster.TIMEOUT).until(() -> attempt(cluster.get("n2")).isRaised());
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == 2));
-      assertThat(attempt(cluster.get("n1"))).isEqualTo(new LevelUpgrade(2, 2, false, List.of()));
+          .until(() -> cluster.running().values().stream().allMatch(r -> level(r) == NEW));
+      assertThat(attempt(cluster.get("n1")))
+          .isEqualTo(new LevelUpgrade(NEW, NEW, false, List.of()));
       assertThat(cluster.failures()).isEmpty();
 
       cluster.stop("n3");
@@ -97,20 +100,20 @@ class LevelUpgradeTest {
       assertThatThrownBy(() -> cluster.start("n3"))
           .isInstanceOf(IOException.class)
           .hasMessageContaining(
-              "requires cluster level 2, but this version of Bindery supports only levels up to 1")
+              "requires cluster level 12, but this version of Bindery supports only levels up to 11")
           .hasMessageContaining("install the version that the cluster was upgraded to");
     }
   }
 
   @Test
   void apply_levelRaiseOnOlderVersion_stopsWithReason(@TempDir Path directory) throws Exception {
-    try (TestCluster cluster = bootstrapAtLevel1(directory)) {
+    try (TestCluster cluster = bootstrapAtOldLevel(directory)) {
       cluster.stop("n3");
       TestCluster.propose(
           cluster.get("n1"),
           Command.newBuilder()
-              .setLevel(2)
-              .setSetCluster(SetCluster.newBuilder().setLevel(2))
+              .setLevel(NEW)
+              .setSetCluster(SetCluster.newBuilder().setLevel(NEW))
               .build());
 
       cluster.start("n3");
@@ -118,39 +121,24 @@ class LevelUpgradeTest {
       await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n3"));
       assertThat(cluster.failures().get("n3"))
           .contains(
-              "requires cluster level 2, but this version of Bindery supports only levels up to 1")
+              "requires cluster level 12, but this version of Bindery supports only levels up to 11")
           .contains("install the version that the cluster was upgraded to");
       assertThat(cluster.failures()).containsOnlyKeys("n3");
-      assertThat(level(cluster.get("n3"))).isEqualTo(1);
+      assertThat(level(cluster.get("n3"))).isEqualTo(OLD);
     }
-  }
-
-  @Test
-  void initialLevel_isHighestSupportedByAllMembersSeen() {
-    Progress one = Progress.newBuilder().setLevelSupported(1).build();
-    Map<String, Optional<PeerHeartbeats.Reply>> replies = new HashMap<>();
-    replies.put("n2", Optional.empty());
-    replies.put("n3", Optional.empty());
-    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(2);
-    replies.put("n3", replyAt(1, one));
-    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(1);
-    replies.put("n3", replyAt(1, Progress.getDefaultInstance()));
-    assertThat(LevelUpgrade.initialLevel(2, replies.keySet(), replies::get)).isEqualTo(1);
   }
 
   @Test
   void obstacle_silentOrOlderMember_isNamed() {
     long now = TimeUnit.SECONDS.toNanos(100);
-    Progress two = Progress.newBuilder().setLevelSupported(2).build();
-    assertThat(LevelUpgrade.obstacle("n2", Optional.empty(), 2, now))
+    Progress newer = Progress.newBuilder().setLevelSupported(NEW).build();
+    assertThat(LevelUpgrade.obstacle("n2", Optional.empty(), NEW, now))
         .hasValue("member n2 has not answered any peer heartbeat");
-    assertThat(LevelUpgrade.obstacle("n2", replyAt(88, two), 2, now))
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(88, newer), NEW, now))
         .hasValue("member n2 last answered a peer heartbeat 12 s ago");
-    assertThat(LevelUpgrade.obstacle("n2", replyAt(90, two), 2, now)).isEmpty();
-    assertThat(LevelUpgrade.obstacle("n2", replyAt(99, two), 3, now))
-        .hasValue("member n2 supports level 2 (expected 3 or above)");
-    assertThat(LevelUpgrade.obstacle("n2", replyAt(99, Progress.getDefaultInstance()), 2, now))
-        .hasValue("member n2 reports no supported level (expected 2 or above)");
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(90, newer), NEW, now)).isEmpty();
+    assertThat(LevelUpgrade.obstacle("n2", replyAt(99, newer), NEW + 1, now))
+        .hasValue("member n2 supports level 12 (expected 13 or above)");
   }
 
   private static Optional<PeerHeartbeats.Reply> replyAt(long second, Progress progress) {

@@ -208,6 +208,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   /**
    * Applies one log entry and records its term and index. Writer thread only.
    *
+   * <p>An entry that raises the cluster level, including the bootstrap entry, is flushed before
+   * this method returns. After a crash, the entries to replay then all have one level, so a later
+   * version that lacks the rules of the lower level can apply them.
+   *
    * @return the result for the proposer
    * @throws StoreException if RocksDB fails or the entry's level is unsupported, in which case the
    *     node must exit; never for invalid content
@@ -221,6 +225,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       RocksDbHandle database = current;
       try {
         options.checkLevel("log entry " + index, command.getLevel());
+        boolean raisesLevel = raisesLevel(database, command);
         batch.clear();
         RowBatch entryBatch = batch;
         Result result =
@@ -234,6 +239,9 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
           batch.put(MetaKey.LINKS_CHANGED, index);
         }
         write(database, position);
+        if (raisesLevel) {
+          flush();
+        }
         notifyListeners(database, position, result);
         return result;
       } catch (RuntimeException | Error e) {
@@ -243,6 +251,12 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
             : new StoreException("cannot apply log entry " + index + " of term " + term, e);
       }
     }
+  }
+
+  private static boolean raisesLevel(RocksDbHandle database, Command command) {
+    return command.hasSetCluster()
+        && command.getSetCluster().getLevel()
+            > MetaRowCodec.readNumber(database.reader(), MetaKey.LEVEL);
   }
 
   @GuardedBy("writeLock") private void notifyListeners(RocksDbHandle database, AppliedIndex position, Result result) {

@@ -95,7 +95,7 @@ public final class StoreSamples {
       batch.put(
           ColumnFamily.LEASE,
           Keys.lease(binding.space(), lease),
-          LeaseRow.boundTo(binding.key(), 0).encode(false));
+          LeaseRow.boundTo(binding.key(), 0).encode());
     }
     if (binding.scheduledExpiry() != BindingRecord.NOT_SCHEDULED) {
       batch.put(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()));

@@ -48,11 +48,6 @@ public final class UpgradeFinalizeCommand extends BaseCommand {
       return "already at level %s, the highest level that node %s supports"
           .formatted(response.getLevel(), response.getNode());
     }
-    return "now at level "
-        + response.getLevel()
-        + (response.getLevel() < response.getLevelSupported()
-            ? "; run the command again for each further level, up to level "
-                + response.getLevelSupported()
-            : "");
+    return "now at level " + response.getLevel();
   }
 }

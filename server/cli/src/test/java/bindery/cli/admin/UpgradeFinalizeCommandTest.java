@@ -32,16 +32,15 @@ final class UpgradeFinalizeCommandTest {
     node.setUpgrade(
         FinalizeUpgradeResponse.newBuilder()
             .setNode("n1")
-            .setLevel(2)
-            .setLevelSupported(3)
+            .setLevel(12)
+            .setLevelSupported(12)
             .setRaised(true)
             .build());
 
     CommandRun run = runFinalize();
 
     assertThat(run.exit()).isZero();
-    assertThat(run.err().strip())
-        .isEqualTo("now at level 2; run the command again for each further level, up to level 3");
+    assertThat(run.err().strip()).isEqualTo("now at level 12");
   }
 
   @Test
@@ -49,27 +48,27 @@ final class UpgradeFinalizeCommandTest {
     node.setUpgrade(
         FinalizeUpgradeResponse.newBuilder()
             .setNode("n1")
-            .setLevel(1)
-            .setLevelSupported(1)
+            .setLevel(11)
+            .setLevelSupported(11)
             .build());
 
     CommandRun run = runFinalize();
 
     assertThat(run.exit()).isZero();
     assertThat(run.err().strip())
-        .isEqualTo("already at level 1, the highest level that node n1 supports");
+        .isEqualTo("already at level 11, the highest level that node n1 supports");
   }
 
   @Test
   void finalize_memberLacksSupport_exits5WithItsName() {
     node.refuseWith(
         Status.FAILED_PRECONDITION.withDescription(
-            "the cluster stays at level 1: member n3 supports level 1 (expected 2 or above)"));
+            "the cluster stays at level 11: member n3 supports level 11 (expected 12 or above)"));
 
     CommandRun run = runFinalize();
 
     assertThat(run.exit()).isEqualTo(5);
-    assertThat(run.err()).contains("member n3 supports level 1");
+    assertThat(run.err()).contains("member n3 supports level 11");
   }
 
   @Test

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  * overlap by putting the link once.
  *
  * <p>Each request needs a read barrier and an index of all links. It is conditional on the link's
- * version and, from level 2, on the last change of any link. The node repeats the barrier and the
- * check after a concurrent link change. One instance can check a series of puts, because an allowed
- * put never changes the ranges of another source.
+ * version and on the last change of any link. The node repeats the barrier and the check after a
+ * concurrent link change. One instance can check a series of puts, because an allowed put never
+ * changes the ranges of another source.
  */
 final class FeederLinkPolicy {
   private final Set<String> sources;

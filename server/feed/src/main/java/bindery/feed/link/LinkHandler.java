@@ -14,6 +14,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
+import bindery.raft.model.CommandLevel;
 import bindery.store.LinkUsage;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
@@ -123,7 +124,10 @@ public final class LinkHandler {
             return;
           }
           Command command =
-              Command.newBuilder().setLevel(1).setPutLink(put.setExpectedVersion(version)).build();
+              Command.newBuilder()
+                  .setLevel(CommandLevel.ANY)
+                  .setPutLink(put.setExpectedVersion(version))
+                  .build();
           var unused =
               proposer
                   .propose(command)

@@ -67,7 +67,7 @@ public final class FeederActivity {
         && longRunning.stream().allMatch(isSilent.or(this::isDisconnected));
   }
 
-  // The store has no flag below level 5, and there is no report just after a start.
+  // A row of converted data can lack the flag, and there is no report just after a start.
   boolean isLongRunning(Source source) {
     return SourceMode.isLongRunning(source) || reportOf(source).getLongRunning();
   }

@@ -104,7 +104,7 @@ final class MissedRenewalFinder {
     return findings;
   }
 
-  // From level 10 on, the row counts each grant of a live feeder, also outside the sample.
+  // The row counts each grant of a live feeder, also outside the sample.
   private Silence silenceOf(Source source, long nowNanos) {
     long grants = 0;
     long lastGrant = 0;
@@ -147,8 +147,8 @@ final class MissedRenewalFinder {
     long newest =
         clients.stream().mapToLong(LastGrant::granted).filter(time -> time < now).max().orElse(0);
     if (newest > silence.lastGrant + ROUNDING_SECONDS) {
-      // The row does not count this grant. It is a guest's, another source's, or from an older
-      // level.
+      // The row does not count this grant. It is a guest's, another source's, or in converted
+      // data.
       silence.lastGrant = newest;
       silence.finding = null;
       return;

@@ -11,7 +11,6 @@ import bindery.log.v1.Lease;
 import bindery.log.v1.Source;
 import bindery.peer.v1.NodeReport;
 import bindery.query.QueryStoreFixture;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,8 +21,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests when a source gets the warning {@code no-renewals}. Times are seconds after the first
@@ -34,17 +31,14 @@ final class MissedRenewalFinderTest {
   private static final int OVERDUE = 370;
   private static final int STEP = 10;
 
-  private final Path directory;
   private final MissedRenewalFinder finder = new MissedRenewalFinder(this::nanoTime);
   private final NodeReport.Builder report = NodeReport.newBuilder();
-  private QueryStoreFixture store;
-  private int opened;
+  private final QueryStoreFixture store;
   private long now;
   private boolean isCurrent = true;
 
   MissedRenewalFinderTest(@TempDir Path directory) {
-    this.directory = directory;
-    store = open(BindingStore.LEVEL_SUPPORTED);
+    store = open(directory);
   }
 
   @AfterEach
@@ -56,9 +50,8 @@ final class MissedRenewalFinderTest {
     return TimeUnit.SECONDS.toNanos(now);
   }
 
-  private QueryStoreFixture open(int level) {
-    QueryStoreFixture fixture =
-        QueryStoreFixture.open(directory.resolve("store" + ++opened), level);
+  private QueryStoreFixture open(Path directory) {
+    QueryStoreFixture fixture = QueryStoreFixture.open(directory);
     fixture.link("a", List.of("2001:db8:a::/64"), List.of()).finishJobs().heartbeat();
     connect(fixture);
     return fixture;
@@ -110,12 +103,8 @@ final class MissedRenewalFinderTest {
     return new FeederActivity(report.build());
   }
 
-  // Level 9 does not count the grants in the source's row.
-  @ParameterizedTest
-  @ValueSource(ints = {9, 10})
-  void twentyOverdueClients_warnUntilTheNextGrant(int level) {
-    store.close();
-    store = open(level);
+  @Test
+  void twentyOverdueClients_warnUntilTheNextGrant() {
     grant(1, 20, LIFETIME);
 
     assertThat(runUntil(OVERDUE - STEP)).isEmpty();

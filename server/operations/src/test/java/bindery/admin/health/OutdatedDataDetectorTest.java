@@ -102,7 +102,7 @@ final class OutdatedDataDetectorTest {
   }
 
   @Test
-  void sourceThatAnOldLevelNeverMarksSilent_isOutdatedAfterTheSameTime() {
+  void sourceWithoutHeartbeats_isOutdatedAfterTheSameTime() {
     grant(1, 5, 86_400);
 
     assertOutdatedAfter(SILENT_AFTER_SECONDS);

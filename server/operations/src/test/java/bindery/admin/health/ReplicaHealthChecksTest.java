@@ -26,8 +26,6 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the verdict and the text of each replica health check. */
 final class ReplicaHealthChecksTest {
@@ -162,20 +160,13 @@ final class ReplicaHealthChecksTest {
                 + " in applying the log");
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "6, run bindery upgrade finalize",
-    "7, start a feeder that reports its server's clock"
-  })
-  void clock_clusterTimeAheadOfTheMembers_advisesOnlyTheMissingStep(
-      int level, String advice, @TempDir Path directory) {
+  @Test
+  void clock_clusterTimeAheadOfTheMembers_advisesOnlyTheMissingStep(@TempDir Path directory) {
     QueryStoreFixture store =
-        QueryStoreFixture.open(directory, level)
-            .at(System.currentTimeMillis() / 1_000 + 3_600)
-            .tick();
+        QueryStoreFixture.open(directory).at(System.currentTimeMillis() / 1_000 + 3_600).tick();
 
     assertThat(advisoryCheck(CheckType.CLOCK, store).text())
-        .endsWith("if they are right, " + advice);
+        .endsWith("if they are right, start a feeder that reports its server's clock");
   }
 
   @Test

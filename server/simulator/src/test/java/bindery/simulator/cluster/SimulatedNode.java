@@ -56,26 +56,19 @@ public final class SimulatedNode implements AutoCloseable {
     return String.format(Locale.ROOT, "%016d", number).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Creates the cluster at a format level. */
-  public void bootstrap(int level) {
+  /** Creates the cluster. */
+  public void bootstrap() {
     Identity.Builder identity =
         Identity.newBuilder()
             .setCluster(CLUSTER)
             .setDuid(ByteString.fromHex("00030001020000fffffe"))
             .setIncarnation(ByteString.copyFrom(incarnation(0)));
-    setCluster(SetCluster.newBuilder().setLevel(level).setIdentity(identity));
-  }
-
-  /** Commits what {@code bindery upgrade finalize} does. */
-  public void finalizeUpgrade() {
-    setCluster(SetCluster.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED));
-  }
-
-  private void setCluster(SetCluster.Builder change) {
-    execute(Command.newBuilder().setLevel(change.getLevel()).setSetCluster(change))
+    int level = BindingStore.LEVEL_SUPPORTED;
+    SetCluster.Builder bootstrap = SetCluster.newBuilder().setLevel(level).setIdentity(identity);
+    execute(Command.newBuilder().setLevel(level).setSetCluster(bootstrap))
         .ifPresent(
             reason -> {
-              throw new IllegalStateException("cannot set the level: " + reason);
+              throw new IllegalStateException("cannot create the cluster: " + reason);
             });
   }
 
@@ -119,12 +112,6 @@ public final class SimulatedNode implements AutoCloseable {
     }
     Result result = process.replica().apply(command.build());
     return result.hasRefusal() ? Optional.of(result.getRefusal().getMessage()) : Optional.empty();
-  }
-
-  public int level() {
-    try (StoreView view = view()) {
-      return view.level();
-    }
   }
 
   /** Does the leader's periodic work, such as the steps of a sweep. */

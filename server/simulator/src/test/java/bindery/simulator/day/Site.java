@@ -7,7 +7,6 @@ import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.KeaModelClient;
 import bindery.simulator.kea.KeaPair;
 import bindery.simulator.time.EventLoop;
-import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -43,7 +42,6 @@ final class Site {
   private final PlannedJobs jobs;
   private final Failures failures;
   private final Optional<KeaPair> pair;
-  private int level = BindingStore.LEVEL_SUPPORTED;
   private int firstFeederDelay;
   private long randomNumbers;
 
@@ -195,15 +193,9 @@ final class Site {
     firstFeederDelay = seconds;
   }
 
-  /** Makes the cluster have the previous level for this time. Call it before {@link #start}. */
-  void delayFinalize(int seconds) {
-    level = BindingStore.LEVEL_SUPPORTED - 1;
-    agenda.after(seconds, operator::finalizeUpgrade);
-  }
-
   /** Starts the cluster, Kea and the feeders. */
   void start() {
-    node.bootstrap(level);
+    node.bootstrap();
     hostA.enableKea();
     agenda.after(firstFeederDelay, this::installFirstFeeder);
     if (pair.isPresent()) {

@@ -4,6 +4,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Group;
 import bindery.log.v1.Item;
+import bindery.log.v1.SetCluster;
 import bindery.store.model.EntryLimits;
 import java.util.Optional;
 
@@ -43,6 +44,13 @@ public record CommandLimits(int levelSupported) {
               "the command requires cluster level %s, which this version does not support"
                   + " (expected at most %s)",
               command.getLevel(), levelSupported));
+    }
+    // A member of an older version may forward its bootstrap after it has lost the leadership.
+    SetCluster cluster = command.getSetCluster();
+    if (cluster.hasIdentity() && cluster.getLevel() < levelSupported) {
+      return Optional.of(
+          "the command bootstraps a cluster at level %s (expected %s); upgrade the member that sent it"
+              .formatted(cluster.getLevel(), levelSupported));
     }
     for (Group group : command.getApply().getGroupsList()) {
       for (Item item : group.getItemsList()) {

@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * <p>One thread dispatches proposals in order. New proposals queue behind those that wait for a
  * leader, so order is mostly preserved, but a single failed attempt is overtaken. Every attempt
  * carries the same client id and call number, by which the leader detects duplicates. At the
- * leader, {@link FlowControl} may delay a proposal, and lets live ones overtake bulk ones.
+ * leader, {@link FlowControl} may delay a proposal, and lets live ones overtake bulk ones. The
+ * leader of a new cluster holds all proposals until the {@link BootstrapGate} opens.
  */
 public final class ProposalDispatcher implements AutoCloseable {
   /** The in-flight limit of a node; at most 16 MiB of commands. */
@@ -60,6 +61,7 @@ public final class ProposalDispatcher implements AutoCloseable {
   private final Executor callbackExecutor;
   private final Duration timeout;
   private final CommandLimits limits;
+  private final BootstrapGate bootstrap;
   private final ClientId client = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
   private final Semaphore inFlight = new Semaphore(IN_FLIGHT_MAX);
@@ -92,7 +94,8 @@ public final class ProposalDispatcher implements AutoCloseable {
       BackgroundRunner timer,
       Executor callbackExecutor,
       Duration timeout,
-      CommandLimits limits) {
+      CommandLimits limits,
+      BootstrapGate bootstrap) {
     this.flowControl = flowControl;
     this.leadership = leadership;
     this.peers = peers;
@@ -100,6 +103,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     this.callbackExecutor = callbackExecutor;
     this.timeout = timeout;
     this.limits = limits;
+    this.bootstrap = bootstrap;
     this.commandThread = flowControl.thread();
   }
 
@@ -207,8 +211,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     }
     if (leadership.isLeader()) {
       var unused =
-          flowControl
-              .append(
+          append(
                   new FlowControl.Request(
                       client,
                       proposal.call(),
@@ -222,6 +225,17 @@ public final class ProposalDispatcher implements AutoCloseable {
     if (leaderStream == null || !leaderStream.send(proposal)) {
       defer(proposal);
     }
+  }
+
+  /** Appends a proposal of any member to the leader's log, or returns it for a retry. */
+  private CompletableFuture<ProposeReply> append(FlowControl.Request request) {
+    return bootstrap.admits(request.message().command())
+        ? flowControl.append(request)
+        : CompletableFuture.completedFuture(
+            LocalLogAppender.notAppended(
+                request.call(),
+                ProposeReply.Outcome.NOT_TAKEN,
+                "the new cluster is not bootstrapped yet"));
   }
 
   private @Nullable ProposalStream streamTo(String leader) {
@@ -369,7 +383,7 @@ public final class ProposalDispatcher implements AutoCloseable {
     }
     Supplier<CompletableFuture<ProposeReply>> append =
         () ->
-            flowControl.append(
+            append(
                 new FlowControl.Request(
                     ClientId.valueOf(
                         UnsafeByteOperations.unsafeWrap(request.getClient().toByteArray())),

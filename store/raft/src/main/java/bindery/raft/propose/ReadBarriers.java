@@ -7,6 +7,7 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Result;
 import bindery.model.FutureFailure;
 import bindery.peer.v1.ReadIndexReply;
+import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalException;
 import bindery.raft.ratis.AppliedIndexWaiters;
 import bindery.store.ReadPoint;
@@ -40,7 +41,10 @@ import org.slf4j.LoggerFactory;
 public final class ReadBarriers {
   private static final Logger LOG = LoggerFactory.getLogger(ReadBarriers.class);
   private static final Command BARRIER =
-      Command.newBuilder().setLevel(1).setBarrier(Barrier.getDefaultInstance()).build();
+      Command.newBuilder()
+          .setLevel(CommandLevel.ANY)
+          .setBarrier(Barrier.getDefaultInstance())
+          .build();
 
   private final Supplier<CompletableFuture<ReadIndexReply>> readIndex;
   private final Supplier<CompletableFuture<Result>> commitEmptyEntry;

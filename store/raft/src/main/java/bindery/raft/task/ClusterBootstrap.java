@@ -11,7 +11,6 @@ import com.google.protobuf.ByteString;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,6 +18,9 @@ import org.slf4j.LoggerFactory;
  * Proposes a new cluster's identity, level and initial settings if the store has none yet. The
  * store accepts only the first such proposal. The DUID is of type 4 (RFC 6355), so it is tied to no
  * hardware. Not thread-safe.
+ *
+ * <p>The level is the highest that this node supports, whatever the other members report. A member
+ * that does not support it stops with an error when it applies the entry.
  */
 public final class ClusterBootstrap {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
@@ -30,21 +32,15 @@ public final class ClusterBootstrap {
   private final ProposalDispatcher proposer;
   private final String cluster;
   private final Settings initialSettings;
-  private final IntSupplier initialLevel;
   private boolean isBootstrapped;
   private volatile long nextAttemptNanos = System.nanoTime();
 
   public ClusterBootstrap(
-      BindingStore store,
-      ProposalDispatcher proposer,
-      String cluster,
-      Settings initialSettings,
-      IntSupplier initialLevel) {
+      BindingStore store, ProposalDispatcher proposer, String cluster, Settings initialSettings) {
     this.store = store;
     this.proposer = proposer;
     this.cluster = cluster;
     this.initialSettings = initialSettings;
-    this.initialLevel = initialLevel;
   }
 
   /**
@@ -93,7 +89,7 @@ public final class ClusterBootstrap {
     duid[1] = DUID_UUID;
     byte[] incarnation = new byte[RANDOM_BYTES];
     random.nextBytes(incarnation);
-    int level = initialLevel.getAsInt();
+    int level = store.levelSupported();
     return Command.newBuilder()
         .setLevel(level)
         .setSetCluster(

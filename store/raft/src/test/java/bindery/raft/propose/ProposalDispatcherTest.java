@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.GeneratedCases;
 import bindery.base.BackgroundRunner;
 import bindery.log.v1.Command;
+import bindery.log.v1.Identity;
 import bindery.log.v1.Result;
+import bindery.log.v1.SetCluster;
 import bindery.model.Member;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
+import bindery.peer.v1.ProposeRequest;
 import bindery.raft.TestCluster;
 import bindery.raft.model.Leadership;
 import bindery.raft.model.ProposalException;
 import bindery.raft.model.ProposalPriority;
 import bindery.raft.peer.Peers;
+import bindery.store.row.Schema;
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -54,6 +59,7 @@ final class ProposalDispatcherTest implements Leadership {
   private int accepted;
   private int completions;
   private boolean isLeader = true;
+  private boolean isBootstrapped = true;
 
   ProposalDispatcherTest() {
     timer.freezeTime();
@@ -85,7 +91,8 @@ final class ProposalDispatcherTest implements Leadership {
               completion.run();
             },
             TIMEOUT,
-            new CommandLimits(1));
+            new CommandLimits(Schema.LEVEL_SUPPORTED),
+            new BootstrapGate(() -> isBootstrapped));
   }
 
   @Override
@@ -187,6 +194,85 @@ final class ProposalDispatcherTest implements Leadership {
       }
     }
     assertNothingLeaked();
+  }
+
+  private static Command bootstrap(int level) {
+    return Command.newBuilder()
+        .setLevel(level)
+        .setSetCluster(
+            SetCluster.newBuilder()
+                .setLevel(level)
+                .setIdentity(Identity.newBuilder().setCluster("test")))
+        .build();
+  }
+
+  private CompletableFuture<ProposeReply> forward(long call, Command command) {
+    CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
+    dispatcher.appendForwarded(
+        ProposeRequest.newBuilder()
+            .setClient(ByteString.copyFrom(new byte[16]))
+            .setCall(call)
+            .setCommand(command.toByteString())
+            .build(),
+        command,
+        reply::complete);
+    runHealthy(Duration.ofMillis(100));
+    return reply;
+  }
+
+  @Test
+  void newCluster_holdsOwnProposalsUntilTheBootstrapIsApplied() {
+    isBootstrapped = false;
+    CompletableFuture<Result> feed = dispatcher.propose(SMALL);
+    CompletableFuture<Result> internal = dispatcher.proposeInternal(SMALL, TIMEOUT);
+    CompletableFuture<Result> bootstrap =
+        dispatcher.proposeInternal(bootstrap(Schema.LEVEL_SUPPORTED), TIMEOUT);
+
+    runHealthy(TIMEOUT.dividedBy(2));
+    assertThat(bootstrap).isCompleted();
+    assertThat(applied).containsExactly(3L);
+
+    isBootstrapped = true;
+    runHealthy(Duration.ofSeconds(1));
+    assertThat(feed).isCompleted();
+    assertThat(internal).isCompleted();
+  }
+
+  @Test
+  void newCluster_returnsForwardedProposalsForARetry() {
+    isBootstrapped = false;
+    assertThat(forward(1, SMALL).join().getOutcome()).isEqualTo(Outcome.NOT_TAKEN);
+    assertThat(applied).isEmpty();
+
+    isBootstrapped = true;
+    assertThat(forward(1, SMALL).join().getOutcome()).isEqualTo(Outcome.APPLIED);
+  }
+
+  @Test
+  void newCluster_neverBootstrapped_failsAProposalAtItsTimeoutAsNotLogged() {
+    isBootstrapped = false;
+    CompletableFuture<Result> held = dispatcher.propose(SMALL);
+
+    runHealthy(TIMEOUT.multipliedBy(2));
+    isBootstrapped = true;
+    runHealthy(TIMEOUT);
+
+    assertThat(held).isCompletedExceptionally();
+    assertThat(held.handle((result, error) -> ((ProposalException) error).kind()))
+        .isCompletedWithValue(ProposalException.Kind.NO_LEADER);
+    assertThat(applied).isEmpty();
+  }
+
+  @Test
+  void newCluster_forwardedBootstrapOfAnOldLevel_isRefused() {
+    isBootstrapped = false;
+
+    ProposeReply reply = forward(1, bootstrap(10)).join();
+
+    assertThat(reply.getOutcome()).isEqualTo(Outcome.REFUSED);
+    assertThat(reply.getMessage())
+        .contains("bootstraps a cluster at level 10", "upgrade the member");
+    assertThat(applied).isEmpty();
   }
 
   /** The whole in-flight limit is available again, and neither priority starves. */

@@ -245,7 +245,7 @@ public class JobDriverTest {
   }
 
   @Test
-  void hold_isCheckedWithPauses_fromLevel9_untilItsLeasesReturn(@TempDir Path directory) {
+  void hold_isCheckedWithPauses_untilItsLeasesReturn(@TempDir Path directory) {
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
       JobDriver driver =
           new JobDriver(
@@ -253,13 +253,10 @@ public class JobDriverTest {
               (step, timeout) -> CompletableFuture.completedFuture(apply(store, step.toBuilder())),
               () -> true,
               Runnable::run);
-      setLevel(store, 8);
+      bootstrap(store);
       send(store, 1, resync(1, 30));
       send(store, 2, resync(2, 0));
-      assertThat(countSteps(driver, store, 10)).as("only the count").isEqualTo(1);
-
-      setLevel(store, 9);
-      assertThat(countSteps(driver, store, 1)).isEqualTo(1);
+      assertThat(countSteps(driver, store, 1)).as("the count and a first check").isEqualTo(2);
       assertThat(countSteps(driver, store, 10)).isEqualTo(2);
 
       Group.Builder renewals = resync(3, 30).removeItems(31).removeItems(0);
@@ -274,7 +271,7 @@ public class JobDriverTest {
   @Test
   void newJobAfterEveryStep_doesNotStarveAnOlderOne(@TempDir Path directory) {
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
-      setLevel(store, BindingStore.LEVEL_SUPPORTED);
+      bootstrap(store);
       send(store, 1, resync(1, 1_000));
       assertThat(apply(store, link("edge").toBuilder()).getLink().getJob()).isPositive();
       AtomicInteger epoch = new AtomicInteger(1);
@@ -302,8 +299,9 @@ public class JobDriverTest {
     return store.apply(1, Math.max(0, store.applied().index()) + 1, command.build());
   }
 
-  private static void setLevel(BindingStore store, int level) {
-    apply(store, Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level)));
+  private static void bootstrap(BindingStore store) {
+    SetCluster.Builder cluster = SetCluster.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED);
+    apply(store, Command.newBuilder().setSetCluster(cluster));
   }
 
   private static void send(BindingStore store, int epoch, Group.Builder group) {
@@ -330,11 +328,9 @@ public class JobDriverTest {
     logger.addAppender(log);
     logger.setLevel(Level.INFO);
     try (BindingStore store = BindingStore.open(directory, StoreOptions.DEFAULT)) {
-      Command.Builder command = Command.newBuilder().setLevel(1);
-      command.setOpenSession(OpenSession.newBuilder().setSource("kea").setFeeder("a").setEpoch(1));
-      long session = store.apply(1, 1, command.build()).getOpen().getSession();
-      command.setApply(Apply.newBuilder().addGroups(resync(1, 1).setSession(session)));
-      store.apply(1, 2, command.build());
+      bootstrap(store);
+      send(store, 1, resync(1, 1));
+      send(store, 2, resync(2, 0)); // starts a sweep
       JobDriver driver =
           new JobDriver(
               store,

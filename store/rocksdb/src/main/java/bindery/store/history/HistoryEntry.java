@@ -67,7 +67,7 @@ public record HistoryEntry(HistoryRecord record) {
     return leases().stream().map(lease -> HistoryKeys.index(index, lease, key)).toList();
   }
 
-  /** Returns one period for each lease. Below level 9, a stored record can list a lease twice. */
+  /** Returns one period for each lease. A record that version 0.x wrote can list a lease twice. */
   List<LeasePeriod> periods() {
     return oncePerLease(record.getPeriods().getPeriodsList());
   }

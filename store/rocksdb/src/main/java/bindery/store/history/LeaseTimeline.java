@@ -62,7 +62,7 @@ public record LeaseTimeline(
    *     there was none
    * @param description only the fields that the history records
    * @param source the oldest source that held the lease; empty if it was not recorded
-   * @param otherSources the others; ended periods have them from level 9 on
+   * @param otherSources the others; a period that version 0.x ended may lack them
    * @param lifetime the last valid lifetime in seconds; known only if there are other sources
    * @param since the first exchange that the cluster knows; the client may have had the lease
    *     earlier
@@ -190,7 +190,7 @@ public record LeaseTimeline(
 
     /** Lists why the history can be incomplete. */
     public enum Reason {
-      /** The cluster did not exist, or its level did not record enough. */
+      /** The cluster did not exist, or version 0.x did not record enough. */
       BEFORE_RECORDS,
       /** The time is longer ago than {@code retain-history} allows. */
       PAST_RETENTION,

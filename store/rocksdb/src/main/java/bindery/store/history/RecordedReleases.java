@@ -13,7 +13,7 @@ import java.util.Arrays;
 /**
  * Searches the stored history for a client's Release or Decline. No other end shows that the client
  * has left: a copy of its server can delete or expire a lease that it still uses. Part of the
- * replicated rules from level 10 on.
+ * replicated rules.
  */
 public final class RecordedReleases {
   private static final int RECORDS_MAX = 64;

@@ -162,8 +162,8 @@ final class ReplayDetector {
   }
 
   // Returns true if a server's older file has restored the lease after its end, and its client has
-  // not been seen since. Below level 11, the lease is not marked as disputed. It is stored with a
-  // CLT up to one second above that of the end.
+  // not been seen since. If version 0.x wrote the lease, it may not be marked as disputed. It is
+  // stored with a CLT up to one second above that of the end.
   private boolean isRevived(Period period) {
     Duid client = period.binding().client();
     Map.Entry<Key, End> next = ends.ceilingEntry(new Key(client, period.cltt() - 1, 0));

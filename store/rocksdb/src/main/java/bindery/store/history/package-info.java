@@ -14,9 +14,9 @@
  *
  * <p>The reader removes replays from history ({@code ReplayDetector}). A replayed grant must win if
  * it may be a second grant in the same second, or a customer could lose a route. Its replayed end
- * then records a period that is too long. Recognizing such periods in a lookup needs no level, and
- * corrects stored records too. The cost is that a lookup reads some records before its range. It is
- * truncated after 200,000 records, or 20,000 ends of one lease.
+ * then records a period that is too long. Recognizing such periods in a lookup changes no
+ * replicated rule, and corrects stored records too. The cost is that a lookup reads some records
+ * before its range. It is truncated after 200,000 records, or 20,000 ends of one lease.
  *
  * <p>The doubt of a hold belongs to the lease ({@code HoldDoubts}). Feeders keep confirming during
  * a hold, so that one missing client does not hide the history of all others. When a lease returns,

@@ -22,5 +22,4 @@ public record FeederState(
     boolean isRealTime,
     boolean reportsClock) {
   public static final long NO_GAP = Long.MAX_VALUE;
-  public static final FeederState UNKNOWN = new FeederState(0, 0, 0, NO_GAP, 0, false, false);
 }

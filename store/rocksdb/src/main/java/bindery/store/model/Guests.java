@@ -194,12 +194,10 @@ public final class Guests {
     return (int) checksum.getValue();
   }
 
-  /** Notes that a guest's server has ended or reassigned a lease that the cluster keeps. */
-  public static void onRefused(Guest.Builder guest, ClusterTime time) {
-    guest.setFirstRefusal(firstRefusal(guest, time.unixSeconds()).orElse(time.unixSeconds()));
-  }
-
-  /** Returns from when history may lack the changes of a guest's server, in seconds since 1970. */
+  /**
+   * Returns from when history may lack the changes of a guest's server, in seconds since 1970. Only
+   * a row that version 0.x wrote has this time.
+   */
   public static OptionalLong firstRefusal(GuestOrBuilder guest, long now) {
     long first = guest.getFirstRefusal();
     boolean wasTest = guest.getKnownClientsCount() == 0 && now - first > TEST_SECONDS;

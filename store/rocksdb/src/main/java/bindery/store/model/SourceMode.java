@@ -13,7 +13,7 @@ public final class SourceMode {
     return source.getFollows() || source.getLongRunning();
   }
 
-  /** Returns true if the feeder follows its server and confirms history, from level 6 on. */
+  /** Returns true if the feeder follows its server and confirms history. */
   public static boolean followsServer(FeederOrBuilder feeder) {
     return feeder.hasCoverage();
   }

@@ -23,20 +23,6 @@ public record AccessLine(
       new AccessLine(
           Ipv6Address.UNSPECIFIED, Bytes.EMPTY, Bytes.EMPTY, Bytes.EMPTY, Ipv6Address.UNSPECIFIED);
 
-  /**
-   * Returns true if two values of stored relay data name different lines by the rules of level 5,
-   * which ignore the modem. Missing or malformed relay data names none. Parses only if the bytes
-   * differ, which they do not in a usual renewal.
-   */
-  public static boolean differs(Bytes before, Bytes after) {
-    if (before.equals(after)) {
-      return false;
-    }
-    Optional<AccessLine> former = of(before);
-    return former.isPresent()
-        && of(after).filter(line -> !line.hasPortOf(former.get())).isPresent();
-  }
-
   boolean hasPortOf(AccessLine other) {
     return linkAddress.equals(other.linkAddress)
         && interfaceId.equals(other.interfaceId)

@@ -153,8 +153,8 @@ public final class AnswerClocks {
 
   /** Returns what to add to the times of a lease with these sources and these times. */
   long shiftOf(List<LeaseSource> sources, long storedGrant, long validEnd) {
-    // Below level 7, a grant in the future got its expiry in cluster time, which can be before the
-    // grant.
+    // In a row that version 0.x wrote, a grant in the future can have its expiry in cluster time,
+    // and so before the grant.
     long granted = storedGrant < validEnd ? storedGrant : 0;
     if (sources.size() <= 1) {
       return sources.isEmpty() ? 0 : readingOf(sources.get(0).id()).shift(granted, now);

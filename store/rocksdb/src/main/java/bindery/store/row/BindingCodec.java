@@ -29,12 +29,12 @@ import java.util.OptionalLong;
  *               count(varint) *( size(varint) relay-ID )
  *               count(varint) *( size(varint) remote-ID )
  *               *lease                                 ; same count and order as in client-data
- *               [ size(varint) relay-data ]            ; after a direct exchange (level 6)
+ *               [ size(varint) relay-data ]            ; after a direct exchange
  * lease       = flags(1)                               ; 01: same hint as the previous lease
- *                                                      ; 02: since differs from clt (level 4)
- *                                                      ; 04: the line is assumed (level 6)
- *                                                      ; 08: its end is disputed (level 10)
- *                                                      ; 10: its server's is older (level 11)
+ *                                                      ; 02: since differs from clt
+ *                                                      ; 04: the line is assumed
+ *                                                      ; 08: its end is disputed
+ *                                                      ; 10: its server's is older
  *               iaid(4) granted(signed) clt(signed)    ; each as the binding's CLT minus the value
  *               [ since(signed) ] [ hint ]
  *               feeder(varint) sequence(varint)

@@ -7,9 +7,9 @@ import java.util.Arrays;
 /**
  * Identifies a binding by link and client DUID. Sorts in the same order as the keys on disk.
  *
- * <p>A client usually has one binding on a link, its primary one. From level 6 on it has another
- * for each further line, and for its registered addresses. Their keys pad the DUID to its maximum
- * size, so that the length of a key shows its form and a client's bindings stay together:
+ * <p>A client usually has one binding on a link, its primary one. It has another for each further
+ * line, and for its registered addresses. Their keys pad the DUID to its maximum size, so that the
+ * length of a key shows its form and a client's bindings stay together:
  *
  * <pre>
  * binding-key = link(4) client

@@ -126,7 +126,7 @@ public final class BindingRecord {
 
   /**
    * Returns the data of OPTION_LQ_RELAY_DATA from the last relayed exchange, at most 65,535 octets.
-   * Below level 6, a direct exchange clears it.
+   * In a row that version 0.x wrote, a direct exchange may have cleared it.
    */
   public Bytes relayData() {
     return relayData;

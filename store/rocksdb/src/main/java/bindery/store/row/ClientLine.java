@@ -8,8 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
- * Holds the relay data and ids that place a lease within its link, and compares them by the rules
- * of level 6. Relay options that do not identify the line, such as a DSL rate, are ignored.
+ * Holds the relay data and ids that place a lease within its link, and compares them. Relay options
+ * that do not identify the line, such as a DSL rate, are ignored.
  *
  * @param relayIds ascending; likewise {@code remoteIds}
  */
@@ -55,8 +55,8 @@ public record ClientLine(Bytes relayData, List<Duid> relayIds, List<RemoteId> re
         || !BindingRecord.areSameIds(remoteIds, other.remoteIds)) {
       return false;
     }
-    // Below level 6, a direct exchange cleared the relay data but kept the ids. For such a binding,
-    // equal ids are enough.
+    // In a row that version 0.x wrote, a direct exchange may have cleared the relay data but kept
+    // the ids. For such a binding, equal ids are enough.
     boolean hasOnlyIds = hasIds() && (relayData.isEmpty() || other.relayData.isEmpty());
     if (hasOnlyIds || relayData.equals(other.relayData)) {
       return true;

@@ -19,9 +19,9 @@ import java.util.List;
  *
  * <pre>
  * client-data = format(1)=01 flags(1)            ; 01: wide ends follow the leases
- *                                                ; 02: registered addresses (level 6)
- *                                                ; 04: the bookkeeping has the relay data (level 6)
- *                                                ; 08: a lease was granted after the CLT (level 9)
+ *                                                ; 02: registered addresses
+ *                                                ; 04: the bookkeeping has the relay data
+ *                                                ; 08: a lease was granted after the CLT
  *               clt(8) last-change(8)            ; signed
  *               earliest-end(8)                  ; 7fffffffffffffff if no lease expires
  *               client-size(1) leases(2) leases-size(4) relay-data-size(2) options-size(2)

@@ -22,7 +22,8 @@ import java.util.Objects;
  *
  * <p>Example: {@code 03 03 637065} is pool 3 and the host name "cpe".
  *
- * <p>It serves all levels, so a new field must change no result while it is not set.
+ * <p>Replicas of different versions must agree, so a new field must change no result while it is
+ * not set.
  *
  * @param poolId the server's pool, unsigned; 0 if not reported
  * @param hostname at most 255 bytes of UTF-8; empty if not reported

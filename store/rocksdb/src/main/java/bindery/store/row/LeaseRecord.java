@@ -24,14 +24,13 @@ import java.util.List;
  * @param sources the sources that hold it, by ascending id
  * @param options the encoded options inside the IA Address or IA Prefix option, at most {@value
  *     #OPTIONS_MAX} octets
- * @param since the first known time at which this client held it at this location; equal to {@code
- *     cltt} below level 4
+ * @param since the first known time at which this client held it at this location
  * @param isLineAssumed true if no exchange since then had relay data, so that the binding's line is
- *     only the client's last known one; false below level 6
+ *     only the client's last known one
  * @param isEndDisputed true if a server and the cluster have disagreed about its end or its holder
- *     since the CLT; false below level 10
+ *     since the CLT
  * @param isOlderAtServer true if it is on hold although its server has reported it, in an older
- *     version; false below level 11
+ *     version
  */
 public record LeaseRecord(
     LeaseKey key,

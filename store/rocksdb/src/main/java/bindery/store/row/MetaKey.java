@@ -27,10 +27,7 @@ public enum MetaKey {
   HISTORY_FROM("history-from"),
   /** The first and last second of each gap in the history. */
   HISTORY_GAPS("history-gaps"),
-  /**
-   * The time from which history is detailed enough for timelines. Set when the cluster reaches
-   * level 5, and again at level 6.
-   */
+  /** The time from which history is detailed enough for timelines. */
   TIMELINE_FROM("timeline-from"),
   /** The last large step of cluster time; see {@code ClockGuard}. */
   CLOCK_JUMP("clock-jump"),

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param end cluster time of the end, in seconds since 2000
  * @param omittedBy the source and sync generation that omitted the lease; null if the end was
  *     reported explicitly
- * @param former the binding that held it; null if the level did not store it
+ * @param former the binding that held it; null if the row does not store it
  * @param supersededUntil if a correction ended the lease because its client has a newer one, the
  *     time until which a server may still send copies of it; otherwise 0
  */

@@ -17,8 +17,7 @@ import java.util.List;
  * Holds the fields of a binding that an operator can search for and see.
  *
  * @param hardwareAddress empty if the server reported none
- * @param relayData the data of OPTION_LQ_RELAY_DATA from the last relayed exchange; below level 6,
- *     a direct exchange clears it
+ * @param relayData the data of OPTION_LQ_RELAY_DATA from the last relayed exchange
  * @param leases including expired ones
  */
 public record BindingDetails(

@@ -15,8 +15,8 @@ import java.util.Map;
  * are equal, the resync omitted nothing, and the sweep need not scan the leases of all sources.
  *
  * <p>Removing a lease lowers the marked count even if that lease was not marked. The count may
- * therefore be too low, which only causes an unnecessary scan. A source from before level 6 has no
- * counts. Serves one write batch.
+ * therefore be too low, which only causes an unnecessary scan. A source that version 0.x created
+ * may have no counts. Serves one write batch.
  *
  * <p>A sweep that has leases to remove still takes longer in a larger cluster. So does every sweep
  * of a source without counts.

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Loads, modifies and saves the list of unfinished background jobs during one log entry. There is
- * at most one re-homing job, and one sweep or removal per source. From level 9 on, a source can
- * also have an earlier sweep that is on hold, and there can be several re-homing jobs.
+ * Loads, modifies and saves the list of unfinished background jobs during one log entry. There can
+ * be several re-homing jobs. A source has at most one running sweep or removal, and one earlier
+ * sweep that is on hold.
  */
 public final class PendingJobs {
   private final Jobs.Builder jobs;

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
  * of such a link may have left, so no warning must wait for a grant there.
  *
  * <p>The links are counted at the takeover, because a large link looks the same once its leases are
- * purged. No row of level 11 has room for the result. So each node keeps it in a file beside its
- * database, with one line for each guest: its feeder id, and the ids of its small links.
+ * purged. No row has room for the result, and a new field needs a new cluster level. So each node
+ * keeps it in a file beside its database, with one line for each guest: its feeder id, and the ids
+ * of its small links.
  *
  * <p>Only warnings read the result. A snapshot does not contain the file, so a node that has
  * installed one waits for every link. The apply thread writes; any thread may read.

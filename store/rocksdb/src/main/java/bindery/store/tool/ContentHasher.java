@@ -115,7 +115,7 @@ final class ContentHasher {
     for (Job job : jobs) {
       out.lengthPrefixed(job.toByteArray());
     }
-    // Absent rows add no bytes, so that programs of earlier levels compute the same hash.
+    // Absent rows add no bytes, so a new kind of row leaves the hash of older stores unchanged.
     for (MetaKey key :
         List.of(
             MetaKey.SKIPPED, MetaKey.HISTORY_FROM, MetaKey.HISTORY_GAPS, MetaKey.TIMELINE_FROM)) {

@@ -14,7 +14,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreView;
 import bindery.store.apply.AnswerProperties.Answered;
 import bindery.store.apply.LogEntryArbitraries.FeederName;
-import bindery.store.model.LevelRules;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -65,14 +64,12 @@ final class AcceptedLeases {
     }
   }
 
-  void record(RandomLog.Entry entry, LevelRules rules) {
+  void record(RandomLog.Entry entry) {
     Command command = entry.sent();
     now = entry.result().getClusterTimeMillis() / 1_000;
-    if (command.getOpenSession().getTakesOver()
-        || (rules.tracksHosts() && command.getOpenSession().getHost() != 0)) {
+    if (command.getOpenSession().getTakesOver() || command.getOpenSession().getHost() != 0) {
       takenOver.add(command.getOpenSession().getSource());
-    } else if (rules.tracksHosts()
-        && command.getRemoveFeeder().getFeeder().equals(RandomLog.GUEST.feeder())) {
+    } else if (command.getRemoveFeeder().getFeeder().equals(RandomLog.GUEST.feeder())) {
       takenOver.add(command.getRemoveFeeder().getSource());
     } else if (command.hasRemoveSource()) {
       grants.values().forEach(grant -> grant.reports.remove(command.getRemoveSource().getSource()));
@@ -82,12 +79,12 @@ final class AcceptedLeases {
     for (int i = 0; i < command.getApply().getGroupsCount(); i++) {
       GroupResult result = entry.result().getApply().getGroups(i);
       if (!result.hasRefusal()) {
-        recordGroup(command.getApply().getGroups(i), result, rules);
+        recordGroup(command.getApply().getGroups(i), result);
       }
     }
   }
 
-  private void recordGroup(Group group, GroupResult results, LevelRules rules) {
+  private void recordGroup(Group group, GroupResult results) {
     largestLead = Math.max(largestLead, group.getSourceClockMillis() / 1_000 - now);
     FeederName feeder = new FeederName(group.getSource(), group.getFeeder());
     Map<Integer, ItemResult> byIndex = new HashMap<>();
@@ -101,9 +98,9 @@ final class AcceptedLeases {
       }
       position++;
       if (feeder.equals(RandomLog.GUEST)) {
-        hasGuestClock |= rules.convertsGuestTimes() && group.getSourceClockMillis() != 0;
+        hasGuestClock |= group.getSourceClockMillis() != 0;
         checkGuest(item.getExchange(), result.getStaleLeasesList());
-        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList(), rules);
+        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList());
       } else if (item.hasBeginSync()) {
         openResyncs.put(feeder, position);
       } else if (item.hasEndSync() && !item.getEndSync().getIncomplete()) {
@@ -111,7 +108,7 @@ final class AcceptedLeases {
         sweptSinceResync.remove(feeder.source());
         approvedSweeps.remove(feeder.source());
       } else if (item.hasExchange()) {
-        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList(), rules);
+        recordExchange(feeder, item.getExchange(), result.getStaleLeasesList());
       }
     }
   }
@@ -165,8 +162,7 @@ final class AcceptedLeases {
     }
   }
 
-  private void recordExchange(
-      FeederName feeder, Exchange exchange, List<Integer> stale, LevelRules rules) {
+  private void recordExchange(FeederName feeder, Exchange exchange, List<Integer> stale) {
     String source = feeder.source();
     boolean isGuest = feeder.equals(RandomLog.GUEST);
     Set<LeaseKey> granted = new HashSet<>();
@@ -189,16 +185,13 @@ final class AcceptedLeases {
         grant.reports.put(source, position);
         grant.isFromGuest = isGuest;
         // Leasequery omits registered addresses.
-        grant.mayBeGone =
-            lease.getRegistered()
-                && key.kind() == LeaseKey.Kind.ADDRESS
-                && rules.storesLinePerLease();
+        grant.mayBeGone = lease.getRegistered() && key.kind() == LeaseKey.Kind.ADDRESS;
         granted.add(key);
         grants.put(key, grant);
 
       } else if (before != null
           && !isGuest
-          && !isOlderThanUnseen(source, lease, before, rules)
+          && !isOlderThanUnseen(source, lease, before)
           && !(exchange.getCopy() && new Grant(exchange, lease, now).earliestExpiry <= now)) {
         before.reports.put(source, position);
       }
@@ -207,25 +200,23 @@ final class AcceptedLeases {
     grants.forEach(
         (key, grant) ->
             grant.mayBeGone |=
-                ((rules.keepsHolds() && isOmitted(grant)) || (grant.isFromGuest && !isGuest))
-                    && isInsideAny(key, granted));
+                (isOmitted(grant) || (grant.isFromGuest && !isGuest)) && isInsideAny(key, granted));
     if (exchange.getOneLeasePerAddress()) {
-      grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted, rules));
+      grants.forEach((key, grant) -> grant.mayBeGone |= mayBeReplaced(key, granted));
     }
   }
 
   // Such a version does not show that its server has the stored lease.
-  private boolean isOlderThanUnseen(String source, Lease lease, Grant stored, LevelRules rules) {
+  private boolean isOlderThanUnseen(String source, Lease lease, Grant stored) {
     long reported = stored.reports.getOrDefault(source, 0L);
-    return rules.protectsUnseenGrants()
-        && lease.getGranted() < stored.lease.getGranted()
+    return lease.getGranted() < stored.lease.getGranted()
         && (stored.isFromGuest
             || takenOver.contains(source)
             || completedResyncs.getOrDefault(source, 0L) > reported);
   }
 
-  private static boolean mayBeReplaced(LeaseKey key, Set<LeaseKey> granted, LevelRules rules) {
-    return !(rules.replacesUnlessGranted() && granted.contains(key))
+  private static boolean mayBeReplaced(LeaseKey key, Set<LeaseKey> granted) {
+    return !granted.contains(key)
         && granted.stream()
             .anyMatch(
                 other ->

@@ -10,6 +10,7 @@ import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Skipped;
+import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import com.google.protobuf.ByteString;
 
@@ -21,8 +22,8 @@ final class AdminEntryGenerator {
     this.dice = dice;
   }
 
-  Command.Builder bootstrap(int level) {
-    Command.Builder command = ApplyFixture.level(level);
+  Command.Builder bootstrap() {
+    Command.Builder command = ApplyFixture.level(BindingStore.LEVEL_SUPPORTED);
     command
         .getSetClusterBuilder()
         .setSettings(settings())

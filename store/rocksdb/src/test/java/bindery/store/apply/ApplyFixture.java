@@ -18,6 +18,7 @@ import bindery.log.v1.PutLink;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
 import bindery.log.v1.Settings;
+import bindery.log.v1.Source;
 import bindery.log.v1.SourceSubnet;
 import bindery.log.v1.Step;
 import bindery.log.v1.StepResult;
@@ -32,8 +33,11 @@ import bindery.store.StoreView;
 import bindery.store.apply.clock.ClockGuard;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.model.EntryLimits;
+import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.PinnedSnapshot;
-import bindery.store.rocks.StoreDirectory;
+import bindery.store.rocks.RocksDbHandle;
+import bindery.store.rocks.RowBatch;
+import bindery.store.rocks.RowReader;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
@@ -42,6 +46,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseRow;
+import bindery.store.row.Schema;
 import bindery.store.row.Tombstone;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
@@ -51,12 +56,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Applies log entries to a real store for a test, at a cluster time that the test controls.
- *
- * <p>The store starts at the newest level. A test of an older rule calls {@link #replayAt}.
  *
  * <p>Times in tests are seconds after {@link #START}.
  */
@@ -73,13 +79,11 @@ public final class ApplyFixture implements AutoCloseable {
       Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build();
 
   private static final int STEPS_MAX = 10_000;
-  private static final int SET_UP_ENTRIES_MAX = 20;
 
   public static final StoreOptions SMALL = new StoreOptions(8L << 20, 1L << 20);
 
   private final Path directory;
-  private final LogEntryApplier applier;
-  private final List<Command> setUp = new ArrayList<>();
+  private LogEntryApplier applier;
   private BindingStore store;
   private long index;
   private long now = NOW;
@@ -106,36 +110,63 @@ public final class ApplyFixture implements AutoCloseable {
     }
   }
 
-  /**
-   * Replaces the store with one that started at this level, and applies the test's set-up again.
-   * Sessions and link ids stay valid.
-   */
-  public void replayAt(int level) {
-    if (index != setUp.size()) {
-      throw new IllegalStateException("too many entries to replay; choose the level earlier");
-    }
-    if (level == currentLevel()) {
-      return;
-    }
-    store.close();
-    StoreDirectory.delete(directory);
-    store = BindingStore.open(directory, SMALL, applier);
-    setUp.set(0, setUp.get(0).toBuilder().setSetCluster(level(level).getSetCluster()).build());
-    for (int i = 0; i < setUp.size(); i++) {
-      store.apply(1, i + 1L, setUp.get(i));
-    }
-  }
-
-  private long currentLevel() {
-    try (StoreView view = store.view()) {
-      return view.rules().level();
-    }
-  }
-
   /** Closes the store and opens it again, which discards everything that is only in memory. */
   public void restart() {
     store.close();
     store = BindingStore.open(directory, SMALL, applier);
+  }
+
+  /** Restarts the store with other limits. */
+  public void restartWith(LogEntryApplier next) {
+    applier = next;
+    restart();
+  }
+
+  /**
+   * Changes rows without a log entry, to give the store rows that only version 0.x writes. The
+   * store then restarts, so that it has nothing cached.
+   */
+  public void writeRows(BiConsumer<RowReader, RowBatch> change) {
+    try (StoreView view = store.view()) {
+      PinnedSnapshot pinned = view.pin();
+      try {
+        RocksDbHandle database = pinned.reader().database();
+        RowBatch batch = database.newBatch();
+        change.accept(database.reader(), batch);
+        database.write(batch);
+      } finally {
+        pinned.release();
+      }
+    }
+    restart();
+  }
+
+  /** Changes the row of a source, as {@link #writeRows} does. */
+  public void editSource(String name, Consumer<Source.Builder> change) {
+    writeRows(
+        (rows, batch) -> {
+          byte[] key = Keys.source(name);
+          Source.Builder source =
+              MetaRowCodec.parseSource(Objects.requireNonNull(rows.get(ColumnFamily.SOURCE, key)))
+                  .toBuilder();
+          change.accept(source);
+          batch.put(ColumnFamily.SOURCE, key, MetaRowCodec.encodeMessage(source.build()));
+        });
+  }
+
+  /** Changes the binding that has this lease, as {@link #writeRows} does. Its keys must stay. */
+  public void editBindingOf(LeaseKey lease, Consumer<BindingRecord> change) {
+    BindingRecord binding = bindingOf(lease).orElseThrow();
+    change.accept(binding);
+    byte[] row = BindingCodec.encode(binding, Schema.ROW_FORMAT_NEWEST);
+    byte[] copy = BindingCodec.encodeClientData(binding, Schema.ROW_FORMAT_NEWEST);
+    writeRows(
+        (rows, batch) -> {
+          batch.put(ColumnFamily.BINDING, binding.key().toBytes(), row);
+          for (Duid relay : binding.relayIds()) {
+            batch.put(ColumnFamily.RELAY, Keys.relay(binding.space(), relay, binding.key()), copy);
+          }
+        });
   }
 
   /** Converts a test time to seconds since 2000, as rows store it. */
@@ -143,7 +174,7 @@ public final class ApplyFixture implements AutoCloseable {
     return DhcpTime.ofUnixSeconds(START + seconds);
   }
 
-  /** Returns the command that raises the cluster level. */
+  /** Returns the command that bootstraps a cluster at this level, or raises its level. */
   public static Command.Builder level(int level) {
     return Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level));
   }
@@ -155,16 +186,7 @@ public final class ApplyFixture implements AutoCloseable {
 
   public Result apply(Command.Builder command) {
     command.setLevel(1).setProposedAtMillis((START + now) * 1_000);
-    long level = command.getSetCluster().getLevel();
-    if (level != 0 && level < currentLevel()) {
-      // The store would ignore it, and the test would check other rules than it names.
-      throw new IllegalArgumentException("cannot lower the level to " + level + "; use replayAt");
-    }
-    Command entry = command.build();
-    if (index < SET_UP_ENTRIES_MAX) {
-      setUp.add(entry);
-    }
-    return store.apply(1, ++index, entry);
+    return store.apply(1, ++index, command.build());
   }
 
   /** Returns the index of the last entry. */

@@ -30,11 +30,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Implements the lease and binding rules of levels 1 and 2 as a simple reference model, with three
- * maps and full scans. Times are seconds since 2000.
+ * Implements the basic lease and binding rules as a simple reference model, with three maps and
+ * full scans. Times are seconds since 2000.
  *
- * <p>It is no specification of the newest level: it has no history, lines, holds or guests. {@link
- * ApplyPropertiesTest} checks the later levels.
+ * <p>It is no complete specification: it has no history, holds, guests or server clocks, and each
+ * client stays on one line. {@link ApplyPropertiesTest} checks those.
  */
 final class ApplyModel {
   private static final int NO_LINK = 0;
@@ -43,7 +43,7 @@ final class ApplyModel {
   private final Map<LeaseKey, ModelTombstone> ended = new TreeMap<>();
   private final Map<BindingKey, Attributes> bindings = new TreeMap<>();
   private final Map<String, String> sourceNames = new TreeMap<>();
-  private ApplyModelLinks links = new ApplyModelLinks(Map.of(), sourceNames, true);
+  private ApplyModelLinks links = new ApplyModelLinks(Map.of(), sourceNames);
 
   Map<LeaseKey, ModelLease> leases() {
     return leases;
@@ -123,7 +123,7 @@ final class ApplyModel {
         if (link.isEmpty() || attributes == null || !isNotOlderThan(attributes.clt())) {
           return stale;
         }
-        bindings.put(key, withExchangeAttributes(attributes));
+        bindings.put(key, withExchangeAttributes(key, attributes));
         return null;
       }
       List<Integer> resolved = resolveLinks();
@@ -135,7 +135,7 @@ final class ApplyModel {
           change(lease, key(lease), resolved.get(i));
         } else {
           stale.addStaleLeases(i);
-          mark(lease, key(lease));
+          lose(lease, key(lease), stale);
         }
       }
       for (BindingKey key : clientBindings) {
@@ -143,7 +143,7 @@ final class ApplyModel {
           bindings.compute(
               key,
               (same, attributes) ->
-                  withExchangeAttributes(attributes == null ? Attributes.NONE : attributes));
+                  withExchangeAttributes(key, attributes == null ? Attributes.NONE : attributes));
         }
       }
       dropEmpty();
@@ -157,7 +157,10 @@ final class ApplyModel {
       return client;
     }
 
-    Attributes withExchangeAttributes(Attributes attributes) {
+    Attributes withExchangeAttributes(BindingKey key, Attributes attributes) {
+      if (attributes.clt() == clt && attributes.options().equals(bytes(exchange.getOptions()))) {
+        return attributes;
+      }
       Set<Duid> relayIds =
           exchange.getRelayIdsList().stream()
               .map(id -> new Duid(bytes(id)))
@@ -166,14 +169,22 @@ final class ApplyModel {
           exchange.getRemoteIdsList().stream()
               .map(id -> new RemoteId(bytes(id)))
               .collect(Collectors.toSet());
-      boolean relayed = exchange.getRelayed();
       return new Attributes(
-          clt,
+          cltAfter(key, attributes),
           origin.now(),
           bytes(exchange.getRelayData()),
           bytes(exchange.getOptions()),
-          relayed ? relayIds : attributes.relayIds(),
-          relayed ? remoteIds : attributes.remoteIds());
+          relayIds,
+          remoteIds);
+    }
+
+    // An old exchange sets a CLT in the future back no further than to that of the newest lease.
+    long cltAfter(BindingKey key, Attributes attributes) {
+      if (clt >= attributes.clt() || clt + 2 >= origin.now()) {
+        return clt;
+      }
+      long newest = leasesOf(key).values().stream().mapToLong(ModelLease::clt).max().orElse(0);
+      return Math.max(clt, Math.min(attributes.clt(), newest));
     }
 
     // By CLT.
@@ -248,18 +259,11 @@ final class ApplyModel {
     }
 
     int resolveLink(LeaseKey key) {
-      if (!links.isSubnetFirst()) {
-        return links.byHintOrPrefix(key, hintOf(key)).orElse(NO_LINK);
-      }
-      OptionalInt hinted = links.byHint(hint);
-      return hinted.orElse(
-          currentLink(key) == NO_LINK
-              ? links.byPrefixOrPool(key).orElse(NO_LINK)
-              : currentLink(key));
+      return links.byHintOrPrefix(key, hintOf(key)).orElse(NO_LINK);
     }
 
     int resolveFallback(LeaseKey key) {
-      return links.isSubnetFirst() ? NO_LINK : links.bySubnet(hintOf(key)).orElse(currentLink(key));
+      return links.bySubnet(hintOf(key)).orElse(currentLink(key));
     }
 
     Hint hintOf(LeaseKey key) {
@@ -277,31 +281,7 @@ final class ApplyModel {
     void change(Lease lease, LeaseKey key, int link) {
       ModelLease existing = leases.get(key);
       switch (lease.getOperation()) {
-        case PUT -> {
-          BindingKey target = new BindingKey(link, requireClient());
-          if (existing != null) {
-            touch(existing.binding());
-          }
-          long from = Math.min(DhcpTime.ofUnixSeconds(lease.getGranted()), origin.now());
-          long validEnd = end(from, lease.getValid());
-          leases.put(
-              key,
-              new ModelLease(
-                  target,
-                  clt,
-                  origin.feeder(),
-                  origin.sequence(),
-                  DhcpTime.ofUnixSeconds(lease.getGranted()),
-                  Math.min(validEnd, end(from, lease.getPreferred())),
-                  validEnd,
-                  hintOf(key),
-                  existing != null && belongsToClient(existing)
-                      ? existing.markedBy(origin.source(), origin.generation()).holders()
-                      : Map.of(origin.source(), origin.generation())));
-          ended.remove(key);
-          touch(target);
-          clientBindings.add(target);
-        }
+        case PUT -> put(lease, key, new BindingKey(link, requireClient()));
         case END -> {
           if (existing != null) {
             touch(existing.binding());
@@ -326,6 +306,52 @@ final class ApplyModel {
           }
         }
         case UNRECOGNIZED -> throw new IllegalStateException();
+      }
+    }
+
+    void put(Lease lease, LeaseKey key, BindingKey target) {
+      ModelLease existing = leases.get(key);
+      long granted = DhcpTime.ofUnixSeconds(lease.getGranted());
+      long validEnd = end(granted, lease.getValid());
+      ModelLease put =
+          new ModelLease(
+              target,
+              clt,
+              origin.feeder(),
+              origin.sequence(),
+              granted,
+              Math.min(validEnd, end(granted, lease.getPreferred())),
+              validEnd,
+              hintOf(key),
+              existing != null && belongsToClient(existing)
+                  ? existing.markedBy(origin.source(), origin.generation()).holders()
+                  : Map.of(origin.source(), origin.generation()));
+      clientBindings.add(target);
+      if (existing != null && existing.hasSameContent(put)) {
+        mark(lease, key);
+        return;
+      }
+      if (existing != null) {
+        touch(existing.binding());
+      }
+      leases.put(key, put);
+      ended.remove(key);
+      touch(target);
+    }
+
+    void lose(Lease lease, LeaseKey key, ItemResult.Builder stale) {
+      ModelLease existing = leases.get(key);
+      long granted = DhcpTime.ofUnixSeconds(lease.getGranted());
+      if (existing == null || !exchange.getCopy() || granted >= existing.granted()) {
+        mark(lease, key);
+        return;
+      }
+      if (existing.holders().keySet().equals(Set.of(origin.source()))) {
+        stale.setNewerCltt(Math.max(stale.getNewerCltt(), DhcpTime.toUnixSeconds(existing.clt())));
+      }
+      // The copy of an older grant that has expired does not show that the server has the lease.
+      if (end(granted, lease.getValid()) > origin.now()) {
+        mark(lease, key);
       }
     }
 
@@ -364,26 +390,6 @@ final class ApplyModel {
 
   /** Replaces the links. */
   void replaceLinks(Map<String, Link> changed) {
-    links = new ApplyModelLinks(changed, sourceNames, links.isSubnetFirst());
-  }
-
-  /** Switches to the rule order in which the subnet id comes last. */
-  void resolveSubnetsLast() {
-    links = new ApplyModelLinks(links.byName(), sourceNames, false);
-  }
-
-  /** Returns the exchange's client and the current holders of its leases. */
-  Set<Duid> affectedClients(Exchange exchange) {
-    Set<Duid> clients = new TreeSet<>();
-    if (!exchange.getClient().isEmpty()) {
-      clients.add(new Duid(bytes(exchange.getClient())));
-    }
-    for (Lease lease : exchange.getLeasesList()) {
-      ModelLease existing = leases.get(key(lease));
-      if (existing != null) {
-        clients.add(existing.binding().client());
-      }
-    }
-    return clients;
+    links = new ApplyModelLinks(changed, sourceNames);
   }
 }

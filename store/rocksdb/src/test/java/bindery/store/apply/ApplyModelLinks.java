@@ -33,22 +33,15 @@ final class ApplyModelLinks {
 
   private final Map<String, Link> byName;
   private final Map<String, String> sourceNames;
-  private final boolean isSubnetFirst;
 
   /**
    * Creates the model.
    *
    * @param sourceNames a live view of the current sources' names
-   * @param isSubnetFirst true if a subnet id comes before a link-address, as at level 1
    */
-  ApplyModelLinks(Map<String, Link> links, Map<String, String> sourceNames, boolean isSubnetFirst) {
+  ApplyModelLinks(Map<String, Link> links, Map<String, String> sourceNames) {
     byName = new TreeMap<>(links);
     this.sourceNames = sourceNames;
-    this.isSubnetFirst = isSubnetFirst;
-  }
-
-  boolean isSubnetFirst() {
-    return isSubnetFirst;
   }
 
   Map<String, Link> byName() {
@@ -115,8 +108,7 @@ final class ApplyModelLinks {
     if (named != null) {
       return OptionalInt.of(named.getId());
     }
-    OptionalInt at = byLinkAddress(hint);
-    return isSubnetFirst ? first(bySubnet(hint), at) : at;
+    return byLinkAddress(hint);
   }
 
   OptionalInt bySubnet(Hint hint) {

@@ -17,22 +17,24 @@ import bindery.log.v1.SetCluster;
 import bindery.log.v1.Settings;
 import bindery.log.v1.SourceResult;
 import bindery.log.v1.SourceSubnet;
-import bindery.log.v1.Step;
 import bindery.model.DhcpTime;
-import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.apply.job.JobLimits;
+import bindery.store.BindingStore;
+import bindery.store.row.BindingKey;
 import bindery.v1.RejectReason;
+import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Applies log entries to an {@link ApplyModel} and predicts their results, modelling sessions,
- * sequence numbers and link changes.
+ * sequence numbers and link changes. It finishes the jobs of each entry at once.
  */
 final class ApplyModelMachine {
   /** The cluster's initial settings, in seconds. */
@@ -57,40 +59,23 @@ final class ApplyModelMachine {
   private final Map<String, Feeder> feeders = new TreeMap<>();
   private final Map<String, SourceState> sources = new TreeMap<>();
   private final Set<String> removed = new TreeSet<>();
-  private final ApplyModelJobs jobs;
-  private final boolean isSplit;
-  private final Set<Duid> rehomed = new TreeSet<>();
+  private final ApplyModelJobs jobs = new ApplyModelJobs(model);
+  private final ApplyModelRehoming rehoming = new ApplyModelRehoming(model);
+  // The generation of each source whose resync has ended in this entry.
+  private final Map<String, Long> sweeps = new LinkedHashMap<>();
   private long clusterTimeMillis;
   private int lastLinkId;
 
-  ApplyModelMachine(JobLimits limits) {
-    this(limits, false);
-  }
-
-  /**
-   * Creates the machine.
-   *
-   * @param isSplit true if each item of an entry is written separately
-   */
-  ApplyModelMachine(JobLimits limits, boolean isSplit) {
-    jobs = new ApplyModelJobs(model, limits);
-    this.isSplit = isSplit;
-  }
-
   /** Returns the first entry of every history. */
-  static Command.Builder settings() {
+  static Command.Builder bootstrap() {
     return Command.newBuilder()
         .setSetCluster(
             SetCluster.newBuilder()
+                .setLevel(BindingStore.LEVEL_SUPPORTED)
                 .setSettings(
                     Settings.newBuilder()
                         .setRetainEndedSeconds(RETAIN)
-                        .setSourceSilentAfterSeconds(SILENT_AFTER)
-                        .setSweepLimitPermille(ApplyModelJobs.SWEEP_PERMILLE)));
-  }
-
-  ApplyModelJobs jobs() {
-    return jobs;
+                        .setSourceSilentAfterSeconds(SILENT_AFTER)));
   }
 
   ApplyModel model() {
@@ -123,19 +108,14 @@ final class ApplyModelMachine {
     return DhcpTime.ofUnixMillis(clusterTimeMillis);
   }
 
-  /** Returns the expected result of the entry, without messages. */
-  Result apply(long index, Command command) {
-    return apply(index, command, key -> false);
-  }
-
   /**
-   * Returns the expected result.
+   * Returns the expected result, without messages.
    *
-   * @param stays tests whether the store kept a lease that the purge may keep
+   * @param stored finds the binding that has a lease in the store, for the cases in which the rules
+   *     allow two results
    */
-  Result apply(long index, Command command, Predicate<LeaseKey> stays) {
+  Result apply(long index, Command command, Function<LeaseKey, Optional<BindingKey>> stored) {
     clusterTimeMillis = Math.max(clusterTimeMillis, command.getProposedAtMillis());
-    rehomed.clear();
     Result.Builder result =
         Result.newBuilder().setRevision(index).setClusterTimeMillis(clusterTimeMillis);
     switch (command.getKindCase()) {
@@ -144,16 +124,15 @@ final class ApplyModelMachine {
         ApplyResult.Builder groups = ApplyResult.newBuilder();
         command.getApply().getGroupsList().forEach(group -> groups.addGroups(group(group)));
         result.setApply(groups);
+        sweeps.forEach((source, generation) -> jobs.sweep(source, generation, now()));
+        sweeps.clear();
       }
-      case PUT_LINK -> putLink(command.getPutLink(), result);
-      case DELETE_LINK -> deleteLink(command.getDeleteLink().getName(), result);
-      case BARRIER, SKIPPED -> {}
-      case STEP -> step(command.getStep(), stays, result);
-      case ACCEPT_SWEEP -> acceptSweep(command.getAcceptSweep().getSource(), result);
-      // otherwise it carries settings()
-      case SET_CLUSTER -> setLevel(command.getSetCluster().getLevel());
+      case PUT_LINK -> putLink(command.getPutLink(), stored, result);
+      case DELETE_LINK -> deleteLink(command.getDeleteLink().getName(), stored, result);
+      case BARRIER, SKIPPED, SET_CLUSTER -> {}
+      case STEP -> purge(key -> stored.apply(key).isPresent());
       case REMOVE_SOURCE -> removeSource(command.getRemoveSource().getSource(), result);
-      case CHANGE_LINKS, REMOVE_FEEDER, FORCE_RESYNC, REPORT_FINDINGS, KIND_NOT_SET ->
+      case ACCEPT_SWEEP, CHANGE_LINKS, REMOVE_FEEDER, FORCE_RESYNC, REPORT_FINDINGS, KIND_NOT_SET ->
           throw new IllegalStateException();
     }
     return result.build();
@@ -220,14 +199,6 @@ final class ApplyModelMachine {
     sourceState.lastItemMillis = clusterTimeMillis;
     switch (item.getKindCase()) {
       case EXCHANGE -> {
-        if (jobs.isRehoming() && !model.isRejected(item.getExchange())) {
-          if (isSplit) {
-            rehomed.clear();
-          }
-          model.affectedClients(item.getExchange()).stream()
-              .filter(rehomed::add) // once per write
-              .forEach(client -> jobs.rehomeClient(client, now()));
-        }
         return model.exchange(
             item.getExchange(),
             new ApplyModelState.Origin(
@@ -250,7 +221,8 @@ final class ApplyModelMachine {
             feeder,
             new Feeder(
                 existing.epoch(), existing.session(), sequence, false, existing.syncGeneration()));
-        jobs.sweep(sourceState.id, existing.syncGeneration());
+        sweeps.remove(sourceState.id);
+        sweeps.put(sourceState.id, existing.syncGeneration());
       }
       case ALIVE -> sourceState.follows = true;
       case VOID, UNCHANGED, COVERAGE, KIND_NOT_SET -> {}
@@ -258,31 +230,14 @@ final class ApplyModelMachine {
     return null;
   }
 
-  private void step(Step step, Predicate<LeaseKey> stays, Result.Builder result) {
-    if (step.getJob() == 0) {
-      Set<String> silent = new TreeSet<>();
-      sources
-          .values()
-          .forEach(
-              sourceState -> {
-                if (sourceState.follows
-                    && clusterTimeMillis - sourceState.lastItemMillis > 1_000 * SILENT_AFTER) {
-                  silent.add(sourceState.id);
-                }
-              });
-      jobs.purge(now() - RETAIN, silent, stays);
-      return; // the model does not predict the purge's row counts
+  private void purge(Predicate<LeaseKey> stays) {
+    Set<String> silent = new TreeSet<>();
+    for (SourceState source : sources.values()) {
+      if (source.follows && clusterTimeMillis - source.lastItemMillis > 1_000 * SILENT_AFTER) {
+        silent.add(source.id);
+      }
     }
-    result.setStep(jobs.step(step, now()));
-  }
-
-  private void acceptSweep(String source, Result.Builder result) {
-    SourceResult accepted = jobs.accept(source(source), now());
-    if (accepted == null) {
-      result.setRefusal(refusal(Refusal.Code.NOT_FOUND));
-    } else {
-      result.setSource(accepted);
-    }
+    jobs.purge(now() - RETAIN, silent, stays);
   }
 
   private void removeSource(String source, Result.Builder result) {
@@ -294,19 +249,12 @@ final class ApplyModelMachine {
     removed.add(removedSource.id);
     model.sourceNames().remove(removedSource.id);
     feeders.keySet().removeIf(feeder -> feeder.startsWith(removedSource.id + "/"));
-    result.setSource(jobs.remove(removedSource.id, now()));
+    jobs.remove(removedSource.id, now());
+    result.setSource(SourceResult.getDefaultInstance());
   }
 
-  private void setLevel(int level) {
-    if (level >= 2 && model.links().isSubnetFirst()) {
-      model.resolveSubnetsLast();
-      if (!model.links().all().isEmpty()) {
-        jobs.rehome(LinkResult.newBuilder(), Set.of(), now());
-      }
-    }
-  }
-
-  private void putLink(PutLink put, Result.Builder result) {
+  private void putLink(
+      PutLink put, Function<LeaseKey, Optional<BindingKey>> stored, Result.Builder result) {
     Link requested = put.getLink();
     Link existing = model.links().byName().get(requested.getName());
     long version = existing == null ? 0 : existing.getVersion();
@@ -333,35 +281,55 @@ final class ApplyModelMachine {
                 .clearVersion()
                 .build()
                 .equals(existing.toBuilder().clearVersion().build());
-    model.replaceLinks(changed);
-    LinkResult.Builder outcome = LinkResult.newBuilder().setLink(link);
-    if (!isSame) {
-      jobs.rehome(outcome, Set.of(id), now());
+    if (isSame) {
+      model.replaceLinks(changed);
+    } else {
+      changeLink(id, changed, stored);
     }
-    result.setLink(outcome);
+    result.setLink(LinkResult.newBuilder().setLink(link));
   }
 
-  private void deleteLink(String name, Result.Builder result) {
+  private void deleteLink(
+      String name, Function<LeaseKey, Optional<BindingKey>> stored, Result.Builder result) {
     Map<String, Link> changed = new TreeMap<>(model.links().byName());
     Link existing = changed.remove(name);
     if (existing == null) {
       result.setRefusal(refusal(Refusal.Code.NOT_FOUND));
       return;
     }
-    model.replaceLinks(changed);
-    LinkResult.Builder outcome = LinkResult.newBuilder().setLink(existing);
-    jobs.rehome(outcome, Set.of(existing.getId()), now());
-    result.setLink(outcome);
+    changeLink(existing.getId(), changed, stored);
+    result.setLink(LinkResult.newBuilder().setLink(existing));
+  }
+
+  // The store scans only the links that a change affects, so a lease whose link no rule
+  // selected before the change may stay there.
+  private void changeLink(
+      int id, Map<String, Link> after, Function<LeaseKey, Optional<BindingKey>> stored) {
+    Set<LeaseKey> misplaced = rehoming.misplaced(id);
+    model.replaceLinks(after);
+    rehoming.rehomeAll(
+        id,
+        key ->
+            misplaced.contains(key)
+                && stored
+                    .apply(key)
+                    .equals(
+                        Optional.ofNullable(model.leases().get(key))
+                            .map(ApplyModelState.ModelLease::binding)),
+        now());
   }
 
   /** Removes the parts of a result that the model does not predict. */
-  static Result normalize(Result result, boolean isPurge) {
-    Result.Builder normalized = result.toBuilder();
+  static Result normalize(Result result) {
+    Result.Builder normalized = result.toBuilder().clearStep();
     if (normalized.hasRefusal()) {
       normalized.getRefusalBuilder().clearMessage();
     }
-    if (normalized.hasStep() && normalized.getStep().getTaken() && isPurge) {
-      normalized.clearStep();
+    if (normalized.hasLink()) {
+      normalized.getLinkBuilder().clearJob().clearBindingsMoved();
+    }
+    if (normalized.hasSource()) {
+      normalized.getSourceBuilder().clearJob();
     }
     if (normalized.hasApply()) {
       for (GroupResult.Builder group : normalized.getApplyBuilder().getGroupsBuilderList()) {

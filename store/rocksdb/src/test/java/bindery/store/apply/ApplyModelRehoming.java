@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.apply.ApplyModelState.Attributes;
 import bindery.store.apply.ApplyModelState.ModelLease;
@@ -10,6 +9,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Models re-homing: moves the leases of an {@link ApplyModel} to the links they now belong to. */
 final class ApplyModelRehoming {
@@ -21,13 +22,40 @@ final class ApplyModelRehoming {
     this.model = model;
   }
 
-  /** Re-homes the leases of a binding, and returns true if any moved. */
-  boolean rehome(BindingKey from, Set<Integer> changed, long now) {
+  /**
+   * Returns the leases that a scan after a change of this link would move even without a change.
+   */
+  Set<LeaseKey> misplaced(int changed) {
+    Set<LeaseKey> found = new TreeSet<>();
+    model
+        .leases()
+        .forEach(
+            (key, lease) -> {
+              if (resolveAgain(key, lease, Set.of(changed)) != lease.binding().link()) {
+                found.add(key);
+              }
+            });
+    return found;
+  }
+
+  /**
+   * Re-homes all leases after a change of one link.
+   *
+   * @param stays tests whether a lease stays although it resolves to another link
+   */
+  void rehomeAll(int changed, Predicate<LeaseKey> stays, long now) {
+    List.copyOf(model.bindings().keySet()).forEach(key -> rehome(key, Set.of(changed), stays, now));
+  }
+
+  private void rehome(BindingKey from, Set<Integer> changed, Predicate<LeaseKey> stays, long now) {
     Map<LeaseKey, Integer> resolved = new TreeMap<>();
     model
         .leasesOf(from)
         .forEach((key, lease) -> resolved.put(key, resolveAgain(key, lease, changed)));
     resolved.values().removeIf(link -> link == from.link());
+    if (from.link() == NO_LINK || model.links().exists(from.link())) {
+      resolved.keySet().removeIf(stays);
+    }
     Attributes attributes = model.bindings().getOrDefault(from, Attributes.NONE);
     resolved.forEach(
         (key, link) -> {
@@ -40,13 +68,6 @@ final class ApplyModelRehoming {
           model.leases().computeIfPresent(key, (same, lease) -> lease.movedTo(to));
         });
     model.dropEmpty();
-    return !resolved.isEmpty();
-  }
-
-  void rehomeClient(Duid client, Set<Integer> changed, long now) {
-    List.copyOf(model.bindings().keySet()).stream()
-        .filter(key -> key.client().equals(client))
-        .forEach(key -> rehome(key, changed, now));
   }
 
   private int resolveAgain(LeaseKey key, ModelLease lease, Set<Integer> changed) {

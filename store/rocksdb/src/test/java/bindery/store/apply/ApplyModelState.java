@@ -32,6 +32,16 @@ final class ApplyModelState {
           moved, clt, feeder, sequence, granted, preferredEnd, validEnd, hint, holders);
     }
 
+    boolean hasSameContent(ModelLease other) {
+      return binding.equals(other.binding)
+          && feeder.equals(other.feeder)
+          && clt == other.clt
+          && granted == other.granted
+          && preferredEnd == other.preferredEnd
+          && validEnd == other.validEnd
+          && hint.equals(other.hint);
+    }
+
     ModelLease markedBy(String source, long generation) {
       Map<String, Long> more = new TreeMap<>(holders);
       more.put(source, generation);

@@ -3,8 +3,10 @@ package bindery.store.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Command;
+import bindery.log.v1.Job;
 import bindery.log.v1.Result;
 import bindery.log.v1.Source;
+import bindery.log.v1.Step;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -22,7 +24,6 @@ import bindery.store.row.BindingRecord;
 import bindery.store.row.EncodedClientData;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseRow;
-import bindery.store.row.LeaseSource;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
 import bindery.store.tool.StoreVerifier;
@@ -38,7 +39,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tests that the store's results and content match a reference model after each of many random log
- * entries, at levels 1 and 2.
+ * entries.
  */
 public class ApplyModelTest {
   private static final List<String> PROBES =
@@ -63,13 +63,13 @@ public class ApplyModelTest {
           "2001:db8:f001::1",
           "3fff:1::1");
 
-  /** So small that jobs take many steps, with other entries in between. */
-  static final JobLimits LIMITS = new JobLimits(2, 1_000, 1, 1);
+  /** So small that jobs take many steps. No sweep goes on hold. */
+  static final JobLimits LIMITS = new JobLimits(2, 1_000, 1_000, 1_000);
 
   public static final LogEntryApplier APPLIER = new LogEntryApplier(LIMITS, EntryLimits.STANDARD);
 
   /** So small that each item, and each row of a job, is written separately. */
-  private static final JobLimits LIMITS_OF_ONE = new JobLimits(1, 1_000, 1, 1);
+  private static final JobLimits LIMITS_OF_ONE = new JobLimits(1, 1_000, 1_000, 1_000);
 
   private static final LogEntryApplier SPLITTING_APPLIER =
       new LogEntryApplier(
@@ -99,24 +99,15 @@ public class ApplyModelTest {
     Path directory = Files.createTempDirectory("bindery-model");
     Names names = new Names(new TreeMap<>(), new TreeMap<>());
     try (BindingStore store = BindingStore.open(directory, ApplyFixture.SMALL, applier)) {
-      ApplyModelMachine machine =
-          applier.equals(SPLITTING_APPLIER)
-              ? new ApplyModelMachine(LIMITS_OF_ONE, true)
-              : new ApplyModelMachine(LIMITS);
-      long index = 0;
-      index = step(store, machine, index + 1, before -> ApplyModelMachine.settings());
-      if (applier.equals(SPLITTING_APPLIER)) {
-        index = step(store, machine, index + 1, before -> ApplyFixture.level(2));
-      }
+      ApplyModelMachine machine = new ApplyModelMachine();
+      int count = 0;
+      step(store, machine, ++count, before -> ApplyModelMachine.bootstrap());
       for (LogEntryArbitraries.FeederName feeder : LogEntryArbitraries.FEEDERS) {
-        index = step(store, machine, index + 1, new LogEntryArbitraries.Open(feeder, 1));
+        step(store, machine, ++count, new LogEntryArbitraries.Open(feeder, 1));
       }
-      int left = history.size();
+
       for (LogEntryArbitraries.Action action : history) {
-        if (--left == history.size() / 2) {
-          index = step(store, machine, index + 1, before -> ApplyFixture.level(2));
-        }
-        index = step(store, machine, index + 1, action);
+        step(store, machine, ++count, action);
         try (StoreView view = store.view()) {
           names.update(view, machine);
           assertSame(view, machine, names);
@@ -134,28 +125,45 @@ public class ApplyModelTest {
     }
   }
 
-  /** Applies one action and returns the index of its last entry. */
-  private static long step(
+  /** Applies one action, and runs its jobs to their end. Two actions take one second. */
+  private static void step(
       BindingStore store,
       ApplyModelMachine machine,
-      long index,
+      int number,
       LogEntryArbitraries.Action action) {
-    long seconds = ApplyFixture.START + ApplyFixture.NOW + index / 2;
+    long seconds = ApplyFixture.START + ApplyFixture.NOW + number / 2;
     Command command =
         action.entry(machine).setLevel(1).setProposedAtMillis(seconds * 1_000).build();
-    boolean isPurge = command.hasStep() && command.getStep().getJob() == 0;
-    Result result = store.apply(1, index, command);
-    long last = index;
-    for (Result step = result; isPurge && !step.getStep().getDone(); ) {
-      step = store.apply(1, ++last, command); // the model purges in one step
+    Result result = apply(store, command);
+    for (Result purge = result; command.hasStep() && !purge.getStep().getDone(); ) {
+      purge = apply(store, command);
+    }
+    for (List<Job> jobs = jobs(store); !jobs.isEmpty(); jobs = jobs(store)) {
+      Step.Builder step =
+          Step.newBuilder().setJob(jobs.get(0).getId()).setCursor(jobs.get(0).getCursor());
+      assertThat(apply(store, command.toBuilder().setStep(step).build()).getStep().getTaken())
+          .isTrue();
     }
     try (StoreView view = store.view()) {
-      Result expected = machine.apply(index, command, key -> isHeld(view, key));
-      assertThat(ApplyModelMachine.normalize(result, isPurge))
+      Result expected =
+          machine.apply(
+              result.getRevision(),
+              command,
+              key -> ApplyFixture.leaseRow(view, key).map(LeaseRow::binding));
+      assertThat(ApplyModelMachine.normalize(result))
           .as("the result of %s", action)
           .isEqualTo(expected);
     }
-    return last;
+  }
+
+  private static Result apply(BindingStore store, Command command) {
+    return store.apply(1, store.applied().index() + 1, command);
+  }
+
+  private static List<Job> jobs(BindingStore store) {
+    try (StoreView view = store.view()) {
+      return view.jobs();
+    }
   }
 
   /** Maps stored ids to the model's names, including those of removed sources. */
@@ -213,7 +221,7 @@ public class ApplyModelTest {
     Map<LeaseKey, ModelLease> leases = model.leasesOf(key);
     assertThat(actual.leases().keySet()).isEqualTo(leases.keySet());
     for (LeaseRecord lease : actual.leases().values()) {
-      ModelLease expected = leases.get(lease.key());
+      ModelLease expected = Objects.requireNonNull(leases.get(lease.key()));
       assertThat(
               new ModelLease(
                   key,
@@ -224,12 +232,13 @@ public class ApplyModelTest {
                   lease.preferredEnd(),
                   lease.validEnd(),
                   hint(lease.hint(), names),
-                  lease.sources().stream()
-                      .collect(
-                          Collectors.toMap(
-                              source -> names.source(source.id()), LeaseSource::generation))))
+                  expected.holders()))
           .as("%s of %s", lease.key(), key)
           .isEqualTo(expected);
+      // The generations may be in the marks instead, so only the sweeps show them.
+      assertThat(lease.sources())
+          .map(source -> names.source(source.id()))
+          .containsExactlyInAnyOrderElementsOf(expected.holders().keySet());
     }
   }
 
@@ -240,10 +249,6 @@ public class ApplyModelTest {
         hint.hasSubnet() ? names.source(hint.source()) : "",
         hint.subnet(),
         linkAddress == null ? ByteString.EMPTY : ApplyFixture.toByteString(linkAddress));
-  }
-
-  private static boolean isHeld(StoreView view, LeaseKey key) {
-    return ApplyFixture.leaseRow(view, key).filter(row -> row.tombstone() == null).isPresent();
   }
 
   private static void assertTombstone(StoreView view, ApplyModel model, LeaseKey key, Names names) {
@@ -346,7 +351,7 @@ public class ApplyModelTest {
         found.add(
             text(
                 new BindingKey(cursor.linkId(), row.client()),
-                row.cltt(),
+                hasFutureGrant(view, model, cursor.key()) ? 0 : row.cltt(),
                 row.lastChange(),
                 row.leaseCount()));
       }
@@ -358,11 +363,19 @@ public class ApplyModelTest {
                 binding ->
                     text(
                         binding.getKey(),
-                        binding.getValue().clt(),
+                        hasFutureGrant(view, model, binding.getKey())
+                            ? 0
+                            : binding.getValue().clt(),
                         binding.getValue().lastChange(),
                         model.leasesOf(binding.getKey()).size()))
             .toList();
     assertThat(found).as("%s", selector).isEqualTo(expected);
+  }
+
+  // An answer moves the times of such a binding back, which AnswerProperties checks.
+  private static boolean hasFutureGrant(StoreView view, ApplyModel model, BindingKey key) {
+    return model.leasesOf(key).values().stream()
+        .anyMatch(lease -> lease.granted() > view.clusterTime().second());
   }
 
   private static String text(BindingKey key, long clt, long lastChange, int leases) {

@@ -4,14 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.GeneratedCases;
 import bindery.model.Bytes;
-import bindery.model.LeaseKey;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.apply.lease.LinkCompleteness;
-import bindery.store.model.LevelRules;
-import bindery.store.row.BindingKey;
-import bindery.store.row.BindingRecord;
-import bindery.store.row.LeaseRecord;
 import bindery.store.tool.StoreVerifier;
 import com.google.protobuf.TextFormat;
 import java.nio.file.Path;
@@ -80,44 +75,26 @@ final class ApplyPropertiesTest {
                 + TextFormat.shortDebugString(entry.result()));
       }
       throw new AssertionError(
-          "from level %d, entry %d: %s%nRepeat with -Dproperty.seed=%d -Drandom.logs=1"
-              .formatted(log.firstLevel(), log.entries().size() - 1, e, seed),
+          " entry %d: %s%nRepeat with -Dproperty.seed=%d -Drandom.logs=1"
+              .formatted(log.entries().size() - 1, e, seed),
           e);
     }
   }
 
-  /** Checks the answers and the history. Rows that older rules wrote stay after an upgrade. */
+  /** Checks the answers and the history. */
   private static void checkReads(
       RandomLog.Entry entry, StoreView view, AcceptedLeases accepted, RandomLog log) {
-    LevelRules oldestRules = LevelRules.of(log.firstLevel());
+
     AnswerProperties answers = new AnswerProperties(view);
     answers.checkQueriesAgree();
     // With the small size limits, a lease stays on a deleted link if its new binding is full.
     if (!log.splitsEntries()) {
       answers.checkLinksExist();
     }
-    accepted.record(entry, view.rules());
+    accepted.record(entry);
     accepted.checkAnswered(answers.leases(), entry.command(), view);
-    answers
-        .leases()
-        .forEach(
-            (lease, answered) -> {
-              if (oldestRules.flagsGrantsAfterClt()
-                  || !mayExceedLifetime(lease, answered.binding(), view)) {
-                accepted.checkLifetimes(lease, answered);
-              }
-            });
-    HistoryProperties.check(view, oldestRules);
-  }
-
-  /** Returns true for a grant in the future that the rows of levels 6 to 8 hide from answers. */
-  private static boolean mayExceedLifetime(LeaseKey key, BindingKey holder, StoreView view) {
-    BindingRecord binding = ApplyFixture.binding(view, holder).orElseThrow();
-    LeaseRecord lease = binding.indexedLease(key);
-    if (!view.rules().followsServerClock()) {
-      return view.rules().rewindsClusterTime() && lease.granted() > view.clusterTime().second();
-    }
-    return lease.granted() > binding.cltt() || lease.granted() >= lease.validEnd();
+    answers.leases().forEach(accepted::checkLifetimes);
+    HistoryProperties.check(view);
   }
 
   private static void checkReplay(RandomLog log, Path checkpoint, Bytes hash) {

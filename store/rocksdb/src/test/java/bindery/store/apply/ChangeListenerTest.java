@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,8 +23,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which changes the store reports to listeners. */
 final class ChangeListenerTest implements ChangeListener {
@@ -162,19 +159,17 @@ final class ChangeListenerTest implements ChangeListener {
     }
   }
 
-  // dhcpd repeats every lease when it rewrites its file. Level 3 must keep its rule.
-  @ParameterizedTest(name = "level {0}")
-  @CsvSource({"3, 1", "4, 0", LEVEL_SUPPORTED + ", 0"})
-  void identicalUpdate_fromLevelFourOn_isNoChange(int level, int changes) {
-    cluster.replayAt(level);
+  // dhcpd repeats every lease when it rewrites its file.
+  @Test
+  void identicalUpdate_isNoChange() {
     subscribe();
 
     ItemResult put = kea.send(exchange(CLIENT, NOW - 100).put(FIRST));
 
     assertThat(put).isEqualTo(ItemResult.getDefaultInstance());
-    assertThat(received).hasSize(changes);
+    assertThat(received).isEmpty();
     assertThat(cluster.binding(1, CLIENT).orElseThrow().lastChange())
-        .isEqualTo(ApplyFixture.storeTime(changes == 0 ? NOW : NOW + 10));
+        .isEqualTo(ApplyFixture.storeTime(NOW));
   }
 
   @Test

@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Apply;
@@ -22,25 +21,25 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the size and count limits on log entries, which apply from level 2. */
+/** Tests the size and count limits on log entries. */
 class EntryLimitRulesTest {
   private static final Duid ALICE = StoreSamples.client(1);
   private static final Duid BOB = StoreSamples.client(2);
   private static final long HOUR = 3_600;
   private static final long DAY = 24 * HOUR;
 
+  // 2,000 bytes per binding, two such bindings per exchange, three feeders.
+  private static final LogEntryApplier SMALL_LIMITS =
+      new LogEntryApplier(JobLimits.STANDARD, new EntryLimits(1, 2_000, 4_000, 1_500, 3, 3, 18));
+  // Version 0.1 enforced no limits, so a store can have rows that exceed them.
+  private static final LogEntryApplier STANDARD_LIMITS =
+      new LogEntryApplier(JobLimits.STANDARD, EntryLimits.STANDARD);
+
   private final ApplyFixture store;
 
   EntryLimitRulesTest(@TempDir Path temp) {
-    // 2,000 bytes per binding, two such bindings per exchange, three feeders.
-    store =
-        new ApplyFixture(
-            temp,
-            new LogEntryApplier(
-                JobLimits.STANDARD, new EntryLimits(1, 2_000, 4_000, 1_500, 3, 3, 6)));
+    store = new ApplyFixture(temp, SMALL_LIMITS);
   }
 
   @AfterEach
@@ -86,13 +85,12 @@ class EntryLimitRulesTest {
     return ExchangeBuilder.of(ALICE, clt).line("port" + line, "fe80::" + line).put(address(line));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, LEVEL_SUPPORTED})
-  void exchange_moreRelayIdsThanRelays_isRejectedFromLevel2On(int level) {
-    store.replayAt(1);
+  @Test
+  void exchange_moreRelayIdsThanRelays_isRejected() {
+    store.restartWith(STANDARD_LIMITS);
     ApplyFixture.Feed feed = store.feed("kea", "a");
     assertThat(feed.send(ids(10, 2))).isEqualTo(ItemResult.getDefaultInstance());
-    store.apply(ApplyFixture.level(level));
+    store.restartWith(SMALL_LIMITS);
 
     assertRejected(
         feed.send(ids(11, 2)), RejectReason.BAD_RELAY_ID, "2 relay-IDs (expected at most 1)");
@@ -137,17 +135,16 @@ class EntryLimitRulesTest {
     assertThat(store.holder("2001:db8::1")).hasValue(ALICE);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, LEVEL_SUPPORTED})
-  void exchange_thatEndsOrRenewsInOversizedBinding_isAccepted(int level) {
-    store.replayAt(1);
+  @Test
+  void exchange_thatEndsOrRenewsInOversizedBinding_isAccepted() {
+    store.restartWith(STANDARD_LIMITS);
     ApplyFixture.Feed feed = store.feed("kea", "a");
     ExchangeBuilder large = ids(10, 5);
     for (int i = 2; i <= 9; i++) {
       large.put(address(i));
     }
     feed.send(large);
-    store.apply(ApplyFixture.level(level));
+    store.restartWith(SMALL_LIMITS);
 
     assertThat(feed.send(ExchangeBuilder.of(ALICE, 11).put(address(1)).put(address(2))))
         .as("a renewal of two leases")
@@ -223,14 +220,14 @@ class EntryLimitRulesTest {
     assertThat(feeders()).containsExactlyInAnyOrder("a", "c", "d");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, LEVEL_SUPPORTED})
-  void open_tooManyFeedersFromLevel1_succeedsAfterHourOfSilence(int level) {
-    store.replayAt(1);
+  @Test
+  void open_moreFeedersThanTheLimit_succeedsAfterHourOfSilence() {
+    store.restartWith(STANDARD_LIMITS);
     for (String feeder : List.of("a", "b", "c", "d")) {
       store.open("kea", feeder, 1);
     }
-    store.apply(ApplyFixture.level(level));
+    store.restartWith(SMALL_LIMITS);
+    forgetWhenFeedersWereSeen();
     assertThat(store.open("kea", "e", 1).hasRefusal()).isTrue();
     store.setNow(ApplyFixture.NOW + HOUR);
 
@@ -239,12 +236,10 @@ class EntryLimitRulesTest {
     assertThat(feeders()).hasSize(3).contains("e");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, LEVEL_SUPPORTED})
-  void open_newFeeder_evictsThoseSilentFor90Days(int level) {
-    store.replayAt(1);
+  @Test
+  void open_newFeeder_evictsThoseSilentFor90Days() {
     store.open("kea", "old", 1);
-    store.apply(ApplyFixture.level(level));
+    forgetWhenFeedersWereSeen();
     store.open("kea", "a", 1); // the old feeder's silence counts from here
     store.setNow(ApplyFixture.NOW + 90 * DAY - 1);
     store.open("kea", "a", 1);
@@ -257,6 +252,13 @@ class EntryLimitRulesTest {
     assertThat(feeders()).containsExactly("a", "b", "c");
   }
 
+  // Version 0.1 did not record it.
+  private void forgetWhenFeedersWereSeen() {
+    store.editSource(
+        "kea",
+        source -> source.getFeedersBuilderList().forEach(feeder -> feeder.clearLastItemMillis()));
+  }
+
   private List<String> feeders() {
     try (StoreView view = store.view()) {
       return view.sources().get(0).getFeedersList().stream()
@@ -265,18 +267,14 @@ class EntryLimitRulesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {2, LEVEL_SUPPORTED})
-  void putLink_validatedAgainstOutdatedLinks_isRefusedFromLevel2On(int level) {
-    store.replayAt(1);
+  @Test
+  void putLink_validatedAgainstOutdatedLinks_isRefused() {
     long validatedAt = store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64")).getRevision();
     store.putLink(ApplyFixture.link("edge-2", "2001:db8:2::/64"));
     bindery.log.v1.PutLink.Builder put =
         bindery.log.v1.PutLink.newBuilder()
             .setLink(ApplyFixture.link("edge-3", "2001:db8:1::/80"))
             .setExpectedLinksChanged(validatedAt);
-    assertThat(store.apply(Command.newBuilder().setPutLink(put)).hasRefusal()).isFalse();
-    store.apply(ApplyFixture.level(level));
 
     Refusal refusal = store.apply(Command.newBuilder().setPutLink(put)).getRefusal();
 
@@ -289,29 +287,7 @@ class EntryLimitRulesTest {
   }
 
   @Test
-  void level7_putLink_overTotalPartLimit_isRefused() {
-    store.replayAt(7);
-    store.addLink("edge-1", "2001:db8:1::/64", "2001:db8:2::/64", "2001:db8:3::/64");
-
-    Result refused =
-        store.putLink(
-            ApplyFixture.link("edge-2", "2001:db8:4::/64", "2001:db8:5::/64", "2001:db8:6::/64")
-                .addSubnets(ApplyFixture.subnet("kea", 1)));
-
-    assertThat(refused.getRefusal().getCode()).isEqualTo(Refusal.Code.TOO_MANY_ROWS);
-    assertThat(refused.getRefusal().getMessage())
-        .contains(
-            "all links together would have 7 prefixes, pools, aliases and subnets"
-                + " (expected at most 6");
-    assertThat(
-            store
-                .putLink(ApplyFixture.link("edge-1", "2001:db8:4::/64", "2001:db8:5::/64"))
-                .hasRefusal())
-        .isFalse();
-  }
-
-  @Test
-  void putLink_overThreeTimesThePartLimit_isRefused() {
+  void putLink_overThePartLimit_isRefused() {
     for (int i = 1; i <= 18; i++) {
       assertThat(store.addLink("edge-" + i, "2001:db8:" + i + "::/64")).isPositive();
     }
@@ -319,5 +295,7 @@ class EntryLimitRulesTest {
 
     assertThat(refusal.getCode()).isEqualTo(Refusal.Code.TOO_MANY_ROWS);
     assertThat(refusal.getMessage()).contains("would have 19 ", "at most 18");
+    assertThat(store.putLink(ApplyFixture.link("edge-1", "2001:db8:ff::/64")).hasRefusal())
+        .isFalse();
   }
 }

@@ -9,7 +9,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreView;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.LeaseTimeline.Period;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowIterator;
@@ -26,11 +25,8 @@ import java.util.stream.LongStream;
 public final class HistoryProperties {
   private HistoryProperties() {}
 
-  /** Checks what holds for a store that began with these rules. */
-  static void check(StoreView view, LevelRules oldestRules) {
-    if (oldestRules.endsPeriodOnce()) {
-      checkRecords(view);
-    }
+  static void check(StoreView view) {
+    checkRecords(view);
     checkTimelines(view);
   }
 

@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -17,7 +16,6 @@ import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
-import bindery.store.apply.job.JobLimits;
 import bindery.store.model.Topology;
 import bindery.store.row.BindingRecord;
 import bindery.store.scan.BindingSelector;
@@ -79,16 +77,12 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  void batch_fromLevel8_appliesAllChangesOrNone() {
+  void batch_appliesAllChangesOrNone() {
     int old = store.addLink("old", "2001:db8::/32");
     feed.send(alice(10).put(LEASE));
     feed.send(alice(11).put(FAR));
     Link.Builder near = ApplyFixture.link("near", "2001:db8:1::/64");
     Link.Builder far = ApplyFixture.link("far", "2001:db8:2::/64");
-    store.replayAt(7);
-    assertThat(changeLinks("old", near, far).getRefusal().getCode())
-        .isEqualTo(Refusal.Code.NOT_SUPPORTED);
-    store.apply(ApplyFixture.level(LEVEL_SUPPORTED));
     assertThat(changeLinks("missing", near, far).getRefusal().getCode())
         .isEqualTo(Refusal.Code.NOT_FOUND);
     assertOn(old, LEASE, FAR);
@@ -270,28 +264,6 @@ class LinkChangeRulesTest {
   }
 
   @Test
-  void level1_put_subnetMovesToAnotherLink_movesItsLeases() {
-    store.replayAt(1);
-    int one =
-        store
-            .putLink(
-                ApplyFixture.link("edge-1", "2001:db8:1::/64")
-                    .addSubnets(ApplyFixture.subnet("kea", 17)))
-            .getLink()
-            .getLink()
-            .getId();
-    feed.send(alice(10).subnet(17).put(LEASE));
-    assertOn(one, LEASE);
-    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64"));
-    assertOn(one, LEASE);
-    Result moved =
-        store.putLink(
-            ApplyFixture.link("edge-2", "2001:db8:2::/64")
-                .addSubnets(ApplyFixture.subnet("kea", 17)));
-    assertOn(moved.getLink().getLink().getId(), LEASE);
-  }
-
-  @Test
   void put_subnetMovesToAnotherLink_movesOnlyLeasesOutsideAllPrefixes() {
     int one = store.addLink("edge-1", "2001:db8:1::/64");
     store.putLink(
@@ -359,58 +331,6 @@ class LinkChangeRulesTest {
     assertOn(0, PD);
   }
 
-  // Leases of a deleted link may move to any other, by prefix or by another hint.
-  @Test
-  void level8_delete_whileRehoming_affectsEveryLink(@TempDir Path temp) {
-    try (ApplyFixture stepped = new ApplyFixture(temp, new JobLimits(1, 1_000, 1, 1))) {
-      stepped.replayAt(8);
-      ApplyFixture.Feed many = stepped.feed("kea", "a");
-      int one = stepped.addLink("edge-1", "2001:db8:1::/64");
-      int two = stepped.addLink("edge-2", "2001:db8:2::/64");
-      for (int i = 1; i <= 3; i++) {
-        many.send(
-            ExchangeBuilder.of(StoreSamples.client(i), 10)
-                .link("edge-1")
-                .put(StoreSamples.address("2001:db8:2::" + i)));
-      }
-      stepped.deleteLink("edge-1");
-
-      assertThat(stepped.jobs().get(0).getRehome().getLinksList()).containsExactly(one, two);
-      stepped.stepAll();
-      assertThat(stepped.binding(two, ALICE)).isPresent();
-    }
-  }
-
-  @Test
-  void level5_put_targetBindingIsOlder_takesNewerAttributes() {
-    store.replayAt(5);
-    int one = store.addLink("edge-1", "2001:db8:1::/64");
-    feed.send(alice(10).put(LEASE).relayed("old").relay(StoreSamples.RELAY));
-    feed.send(alice(20).put(FAR).relayed("new").remote(StoreSamples.REMOTE));
-    assertOn(NO_LINK, FAR);
-    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64", "2001:db8:2::/64"));
-    assertOn(one, LEASE, FAR);
-    BindingRecord merged = store.binding(one, ALICE).orElseThrow();
-    assertThat(merged.cltt()).isEqualTo(storeTime(20));
-    assertThat(merged.relayIds()).isEmpty();
-    assertThat(merged.remoteIds()).containsExactly(StoreSamples.REMOTE);
-    assertThat(store.binding(NO_LINK, ALICE)).isEmpty();
-  }
-
-  @Test
-  void level5_put_targetBindingIsNewer_keepsItsAttributes() {
-    store.replayAt(5);
-    int one = store.addLink("edge-1", "2001:db8:1::/64");
-    feed.send(alice(20).put(LEASE).relayed("new").relay(StoreSamples.RELAY));
-    feed.send(alice(10).put(FAR).relayed("old").remote(StoreSamples.REMOTE));
-    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64", "2001:db8:2::/64"));
-    BindingRecord merged = store.binding(one, ALICE).orElseThrow();
-    assertThat(merged.leases()).containsOnlyKeys(LEASE, FAR);
-    assertThat(merged.cltt()).isEqualTo(storeTime(20));
-    assertThat(merged.relayIds()).containsExactly(StoreSamples.RELAY);
-    assertThat(merged.remoteIds()).isEmpty();
-  }
-
   @ParameterizedTest
   @CsvSource({"10, 20, near", "30, 30, far"})
   void put_targetBindingOnTheSameLine_hasTheNewerAttributes(
@@ -448,5 +368,22 @@ class LinkChangeRulesTest {
     feed.send(ExchangeBuilder.of(StoreSamples.client(3), 10).put(FAR));
     Result result = store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64"));
     assertThat(result.getLink().getBindingsMoved()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 20, far", "20, 10, near"})
+  void put_thatMergesTwoBindings_keepsTheNewerAttributes(long nearClt, long farClt, String newer) {
+    int one = store.addLink("edge-1", "2001:db8:1::/64");
+    feed.send(alice(nearClt).put(LEASE).options("near"));
+    feed.send(alice(farClt).put(FAR).options("far"));
+    assertOn(NO_LINK, FAR);
+
+    store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64", "2001:db8:2::/64"));
+
+    BindingRecord merged = store.binding(one, ALICE).orElseThrow();
+    assertThat(merged.leases()).containsOnlyKeys(LEASE, FAR);
+    assertThat(merged.cltt()).isEqualTo(ApplyFixture.storeTime(20));
+    assertThat(merged.options().toArray()).isEqualTo(ExchangeBuilder.option(newer).toByteArray());
+    assertThat(store.binding(NO_LINK, ALICE)).isEmpty();
   }
 }

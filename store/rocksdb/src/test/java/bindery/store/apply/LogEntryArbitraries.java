@@ -1,6 +1,5 @@
 package bindery.store.apply;
 
-import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Alive;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
@@ -87,10 +86,7 @@ public final class LogEntryArbitraries {
         Tuple.of(6, opens()),
         Tuple.of(3, linkPuts()),
         Tuple.of(2, Arbitraries.of(LINKS).map(LogEntryArbitraries::linkDelete)),
-        Tuple.of(12, Arbitraries.integers().between(0, 3).map(NextStep::new)),
-        Tuple.of(1, Arbitraries.just(named(() -> step(Step.newBuilder().setJob(1)), "Step[late]"))),
         Tuple.of(3, Arbitraries.just(named(() -> step(Step.newBuilder()), "Purge"))),
-        Tuple.of(1, Arbitraries.of("kea", "isc").map(LogEntryArbitraries::acceptSweep)),
         Tuple.of(1, Arbitraries.of("kea", "isc").map(LogEntryArbitraries::removeSource)),
         Tuple.of(1, Arbitraries.just(named(() -> barrier(), "Barrier"))));
   }
@@ -112,20 +108,6 @@ public final class LogEntryArbitraries {
 
   static Command.Builder step(Step.Builder step) {
     return Command.newBuilder().setStep(step);
-  }
-
-  /** Runs the next step of a pending job. */
-  record NextStep(int number) implements Action {
-    @Override
-    public Command.Builder entry(ApplyModelMachine before) {
-      return Command.newBuilder().setStep(before.jobs().nextStep(number));
-    }
-  }
-
-  private static Action acceptSweep(String source) {
-    return named(
-        () -> Command.newBuilder().setAcceptSweep(AcceptSweep.newBuilder().setSource(source)),
-        "Accept[" + source + "]");
   }
 
   private static Action removeSource(String source) {
@@ -296,8 +278,8 @@ public final class LogEntryArbitraries {
     }
   }
 
-  record ExchangeContext(int hint, int relays, int remotes, boolean copy) {
-    void addTo(ExchangeBuilder exchange) {
+  record ExchangeContext(int hint, int options, boolean copy) {
+    void addTo(ExchangeBuilder exchange, Duid client) {
       switch (hint) {
         case 0, 1, 2 -> exchange.link(LINKS.get(hint));
         case 3 -> exchange.subnet(17);
@@ -305,20 +287,14 @@ public final class LogEntryArbitraries {
         case 5 -> exchange.linkAddress("fe80::1");
         default -> {}
       }
-      if (relays >= 0) {
-        exchange.relayed("by" + relays);
-        for (int i = 0; i < RELAYS.size(); i++) {
-          if ((relays & 1 << i) != 0) {
-            exchange.relay(RELAYS.get(i));
-          }
-        }
-        for (int i = 0; i < REMOTES.size(); i++) {
-          if ((remotes & 1 << i) != 0) {
-            exchange.remote(REMOTES.get(i));
-          }
-        }
+      // Each client stays on one line, and the last one has no relay.
+      int number = CLIENTS.indexOf(client);
+      if (number < RELAYS.size()) {
+        exchange.relayed("by" + number);
+        RELAYS.subList(0, number + 1).forEach(exchange::relay);
+        REMOTES.subList(number, number + 2).forEach(exchange::remote);
       }
-      exchange.options("o" + remotes);
+      exchange.options("o" + options);
       if (copy) {
         exchange.copy();
       }
@@ -330,7 +306,7 @@ public final class LogEntryArbitraries {
     @Override
     public Item at(long now) {
       ExchangeBuilder exchange = ExchangeBuilder.of(client, now + delta);
-      context.addTo(exchange);
+      context.addTo(exchange, client);
       leases.forEach(lease -> lease.addTo(exchange, context.copy()));
       return exchange.item();
     }
@@ -346,8 +322,7 @@ public final class LogEntryArbitraries {
     Arbitrary<ExchangeContext> context =
         Combinators.combine(
                 Arbitraries.integers().between(0, 12),
-                Arbitraries.integers().between(-2, 3),
-                Arbitraries.integers().between(0, 7),
+                Arbitraries.integers().between(0, 2),
                 Arbitraries.frequency(Tuple.of(5, false), Tuple.of(1, true)))
             .as(ExchangeContext::new);
     return Combinators.combine(

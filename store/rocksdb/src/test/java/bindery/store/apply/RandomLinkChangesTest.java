@@ -7,7 +7,6 @@ import bindery.log.v1.ChangeLinks;
 import bindery.log.v1.Command;
 import bindery.log.v1.Job;
 import bindery.log.v1.Link;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.job.JobLimits;
@@ -41,16 +40,12 @@ final class RandomLinkChangesTest {
   void linkThatDoesNotWait_hasAllItsLeases(long seed, @TempDir Path directory) {
     Dice dice = new Dice(seed);
     Generator generator = new Generator(dice, dice.pick(3, 6, 20), dice.oneIn(2));
-    int upgradeAt = dice.oneIn(3) ? dice.below(ENTRIES) : 0;
     int stepWeight = dice.pick(2, 8, 30);
     LinkCompleteness completeness = new LinkCompleteness();
     try (ApplyFixture store = new ApplyFixture(directory, new JobLimits(2, 1_000, 1, 1))) {
-      store.replayAt(8);
       ApplyFixture.Feed feed = store.feed("kea", "a");
       for (int entry = 0; entry < ENTRIES; entry++) {
-        if (entry == upgradeAt) {
-          store.apply(ApplyFixture.level(BindingStore.LEVEL_SUPPORTED));
-        } else if (!store.jobs().isEmpty() && !dice.oneIn(stepWeight)) {
+        if (!store.jobs().isEmpty() && !dice.oneIn(stepWeight)) {
           Job job = dice.pick(store.jobs());
           store.step(job.getId(), job.getCursor());
         } else if (dice.oneIn(2)) {

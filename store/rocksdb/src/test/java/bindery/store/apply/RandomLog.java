@@ -18,7 +18,6 @@ import bindery.store.apply.LogEntryArbitraries.FeederName;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.apply.job.JobStepRunner;
 import bindery.store.model.EntryLimits;
-import bindery.store.model.LevelRules;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -31,8 +30,8 @@ import java.util.Map;
  * Generates a log with every kind of entry from a seed, and applies it to a store. Like a real
  * node, it reads sessions, jobs and conflicts from that store, so it needs no model of the rules.
  *
- * <p>The seed also decides the level, whether it is raised, how many feeders there are, whether one
- * is a guest, whether clocks go wrong, and whether entries are split into several writes.
+ * <p>The seed also decides how many feeders there are, whether one is a guest, whether clocks go
+ * wrong, and whether entries are split into several writes.
  */
 public final class RandomLog {
   public static final int LENGTH = 60;
@@ -49,8 +48,6 @@ public final class RandomLog {
   private final Dice dice;
   private final ExchangeGenerator exchanges;
   private final AdminEntryGenerator admin;
-  private final int firstLevel;
-  private final int lastLevel;
   private final boolean hasWrongClocks;
   private final boolean reportsClocks;
   private final boolean splitsEntries;
@@ -70,23 +67,16 @@ public final class RandomLog {
    */
   public record Entry(Command command, Command sent, Result result) {}
 
-  /** Creates a log that is mostly at the newest level. */
   public RandomLog(long seed) {
-    this(seed, BindingStore.LEVEL_SUPPORTED);
-  }
-
-  RandomLog(long seed, int highestLevel) {
     dice = new Dice(seed);
     exchanges = new ExchangeGenerator(dice);
     admin = new AdminEntryGenerator(dice);
-    firstLevel = dice.oneIn(3) ? 1 + dice.below(highestLevel) : highestLevel;
-    lastLevel = dice.oneIn(2) ? firstLevel : highestLevel;
     hasWrongClocks = dice.oneIn(3);
     reportsClocks = !dice.oneIn(4);
     splitsEntries = dice.oneIn(5);
     feeders = new ArrayList<>(FEEDERS.subList(dice.below(2), 2 + dice.below(2)));
-    hasTwoHosts = LevelRules.of(highestLevel).acceptsGuests() && dice.oneIn(2);
-    if (hasTwoHosts && LevelRules.of(firstLevel).acceptsGuests()) {
+    hasTwoHosts = dice.oneIn(2);
+    if (hasTwoHosts) {
       feeders.add(dice.below(feeders.size() + 1), GUEST);
     }
   }
@@ -103,12 +93,8 @@ public final class RandomLog {
         new LogEntryApplier(
             JOB_LIMITS,
             splitsEntries
-                ? new EntryLimits(EntryLimits.IDS_MAX, 2_500, 4_000, 1, 1_000, 250, 1_000)
+                ? new EntryLimits(EntryLimits.IDS_MAX, 2_500, 4_000, 1, 1_000, 250, 3_000)
                 : EntryLimits.STANDARD));
-  }
-
-  int firstLevel() {
-    return firstLevel;
   }
 
   boolean splitsEntries() {
@@ -153,13 +139,10 @@ public final class RandomLog {
   private Command.Builder next(StoreView view) {
     Command.Builder command = Command.newBuilder();
     if (entries.isEmpty()) {
-      return admin.bootstrap(firstLevel);
+      return admin.bootstrap();
     }
     if (entries.size() <= 2) {
       return command.setPutLink(admin.putLink(entries.size(), view));
-    }
-    if (view.level() < lastLevel && dice.oneIn(20)) {
-      return ApplyFixture.level(dice.pick(view.level() + 1, lastLevel, lastLevel));
     }
     if (!view.jobs().isEmpty()) {
       Job job = dice.pick(view.jobs());

@@ -34,9 +34,8 @@ record RecordedLog(
     List<Command> commands,
     ByteString entryChecksums,
     Digests digests) {
-  static final String RELEASE_0_6_0 = "released-logs-0.6.0.gz";
-  static final String RELEASE_0_8_0 = "released-logs-0.8.0.gz";
   static final String RELEASE_0_9_0 = "released-logs-0.9.0.gz";
+  static final String RELEASE_1_0_0 = "released-logs-1.0.0.gz";
   private static final String SUMMARY_COLUMN = "summary";
   private static final int SUMMARY_HEADER_SIZE = 1 + 4 * Integer.BYTES;
 
@@ -56,7 +55,10 @@ record RecordedLog(
     }
   }
 
-  /** Applies the log to a temporary store in that directory, and expects the recorded output. */
+  /**
+   * Applies the log to the store in that directory, which it creates if necessary and then deletes.
+   * Expects the recorded output.
+   */
   void replay(Path directory, boolean hasListener) throws IOException {
     int firstDifference = -1;
     Digests actual;
@@ -66,7 +68,8 @@ record RecordedLog(
         store.addListener(digester);
       }
       for (int index = 0; index < commands.size(); index++) {
-        byte checksum = digester.addEntry(store.apply(1, index, commands.get(index)));
+        byte checksum =
+            digester.addEntry(store.apply(1, store.applied().index() + 1, commands.get(index)));
         if (hasListener && firstDifference < 0 && checksum != entryChecksums.byteAt(index)) {
           firstDifference = index;
         }
@@ -89,23 +92,19 @@ record RecordedLog(
     }
   }
 
-  /**
-   * Records logs. The arguments are the file, the release's level and the number of logs. Logs with
-   * an odd seed end at each level in turn.
-   */
+  /** Records logs. The arguments are the file and the number of logs. */
   public static void main(String[] arguments) throws IOException {
-    int level = Integer.parseInt(arguments[1]);
     MessageColumns.Writer columns = new MessageColumns.Writer();
-    for (int seed = 0; seed < Integer.parseInt(arguments[2]); seed++) {
-      generate(seed, seed % 2 == 0 ? level : 1 + seed / 2 % level).writeTo(columns);
+    for (int seed = 0; seed < Integer.parseInt(arguments[1]); seed++) {
+      generate(seed).writeTo(columns);
     }
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(Path.of(arguments[0])))) {
       columns.toBytes().writeTo(out);
     }
   }
 
-  private static RecordedLog generate(int seed, int highestLevel) throws IOException {
-    RandomLog log = new RandomLog(seed, highestLevel);
+  private static RecordedLog generate(int seed) throws IOException {
+    RandomLog log = new RandomLog(seed);
     Path directory = Files.createTempDirectory("bindery-recording");
     try (BindingStore store = log.open(directory)) {
       LogDigester digester = new LogDigester(store);

@@ -16,7 +16,6 @@ import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture.Feed;
-import bindery.store.row.Schema;
 import bindery.store.source.SweepHolds;
 import java.nio.file.Path;
 import java.util.List;
@@ -32,12 +31,8 @@ public final class TwoHosts implements AutoCloseable {
   public final Feed owner;
 
   public TwoHosts(Path directory) {
-    this(directory, Schema.LEVEL_SUPPORTED);
-  }
-
-  public TwoHosts(Path directory, int level) {
     store = new ApplyFixture(directory);
-    store.replayAt(level);
+
     owner = store.feed(session("a"));
     resync(owner, 0, 1, 2, 3);
     owner.send(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());

@@ -176,21 +176,6 @@ final class ConfirmedHoldersTest extends TimelineTestBase {
     assertThat(periods(10, 70)).containsExactly("X 10..60 EXPIRED");
   }
 
-  @Test
-  void level8_recordsOneSource_andNoLossOfASource() {
-    cluster.replayAt(8);
-    migrate();
-    confirm(kea, 0, 40);
-    assertThat(unknown(35, 35)).isNotEmpty();
-    resync(other, 40);
-    assertThat(hasRecords()).isFalse();
-
-    send(other, 42, at(42, X).put(P).item());
-    send(other, 45, at(45, X).end(P).item());
-
-    assertThat(timeline(IN_P, 35, 35).periods().get(0).otherSources()).isEmpty();
-  }
-
   private void remove(String source) {
     var unused =
         cluster.apply(

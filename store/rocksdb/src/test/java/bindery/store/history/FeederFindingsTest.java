@@ -45,10 +45,8 @@ final class FeederFindingsTest extends TimelineTestBase {
   }
 
   @Test
-  void report_needsTheLevelAndAKnownFeeder() {
-    var unused = start(6);
-    assertThat(report("one", true).getCode()).isEqualTo(Refusal.Code.NOT_SUPPORTED);
-    var unused1 = cluster.apply(ApplyFixture.level(7));
+  void report_needsAKnownFeeder() {
+    var unused = start();
     assertThat(report("two", true).getCode()).isEqualTo(Refusal.Code.NOT_FOUND);
   }
 

@@ -1,20 +1,22 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.HistoryRecord;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
+import bindery.store.rocks.MetaRowCodec;
+import bindery.store.rocks.RowIterator;
+import bindery.store.row.ColumnFamily;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that history has each period once after an exchange gives a binding its first line. */
 final class FirstLineTest extends TimelineTestBase {
@@ -28,44 +30,41 @@ final class FirstLineTest extends TimelineTestBase {
     return at(time, X).line("port 7", "fe80::1").put(ADDRESS);
   }
 
-  private void assertOneRecordedPeriod(int level) {
+  private void assertOneLeaseIn(int periods) {
     try (StoreView view = cluster.view();
         HistoryCursor cursor = view.historySince(storeTime(NOW + 1)).orElseThrow()) {
       HistoryEntry entry = Objects.requireNonNull(cursor.next());
       assertThat(entry.formerBinding().orElseThrow().leases()).containsExactly(P);
-      assertThat(entry.record().getPeriods().getPeriodsList()).hasSize(level <= 8 ? 2 : 1);
+      assertThat(entry.record().getPeriods().getPeriodsList()).hasSize(periods);
     }
     assertThat(cluster.verify().errors()).isEmpty();
     purgeAt(2 * DAY);
     assertThat(hasRecords()).isFalse();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {6, 8, LEVEL_SUPPORTED})
-  void release_endsThePeriodOnce(int level) {
-    ApplyFixture.Feed kea = start(level);
+  @Test
+  void release_endsThePeriodOnce() {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P).item());
     send(kea, 20, firstRelayed(20).end(P).item());
 
     assertThat(periods(0, 20)).containsExactly("X 10..20 RELEASED");
-    assertOneRecordedPeriod(level);
+    assertOneLeaseIn(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {6, 8, LEVEL_SUPPORTED})
-  void rebindAfterTheExpiry_endsThePeriodOnce(int level) {
-    ApplyFixture.Feed kea = start(level);
+  @Test
+  void rebindAfterTheExpiry_endsThePeriodOnce() {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 5, 5).item());
     send(kea, 20, firstRelayed(20).put(P).item());
 
     assertThat(periods(0, 19)).containsExactly("X 10..15 EXPIRED");
-    assertOneRecordedPeriod(level);
+    assertOneLeaseIn(1);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, LEVEL_SUPPORTED})
-  void staleRenewalByAnotherSource_repeatsNoTime(int level) {
-    ApplyFixture.Feed kea = start(level);
+  @Test
+  void staleRenewalByAnotherSource_repeatsNoTime() {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 50, 50).item());
     send(kea, 30, at(30, X).put(P, 50, 50).item());
     send(cluster.feed("other", "one"), 30, firstRelayed(20).put(P).item());
@@ -74,12 +73,32 @@ final class FirstLineTest extends TimelineTestBase {
     assertThat(periods(15, 15)).containsExactly("X 10..20 UPDATED");
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, LEVEL_SUPPORTED})
-  void expiredLeaseSeenByAnotherSource_expiresOnce(int level) {
-    send(start(level), 10, at(10, X).put(P, 5, 5).item());
+  @Test
+  void expiredLeaseSeenByAnotherSource_expiresOnce() {
+    send(start(), 10, at(10, X).put(P, 5, 5).item());
     send(cluster.feed("other", "one"), 20, firstRelayed(20).seen(P).item());
 
     assertThat(periods(0, 20)).containsExactly("X 10..15 EXPIRED");
+  }
+
+  @Test
+  void recordOfAnOldVersion_thatListsALeaseTwice_isOnePeriod() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P).item());
+    send(kea, 20, firstRelayed(20).end(P).item());
+    cluster.writeRows(
+        (rows, batch) -> {
+          try (RowIterator records = rows.all(ColumnFamily.HISTORY)) {
+            assertThat(records.next()).isTrue();
+            HistoryRecord.Builder record =
+                HistoryEntry.decode(records.value()).record().toBuilder();
+            record.getPeriodsBuilder().addPeriods(record.getPeriods().getPeriods(0));
+            batch.put(
+                ColumnFamily.HISTORY, records.key(), MetaRowCodec.encodeMessage(record.build()));
+          }
+        });
+
+    assertThat(periods(0, 20)).containsExactly("X 10..20 RELEASED");
+    assertOneLeaseIn(2);
   }
 }

@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.AcceptSweep;
@@ -52,8 +51,8 @@ final class HistoryOnHoldTest extends TimelineTestBase {
     return at(10, Y).put(REPORTED).copy();
   }
 
-  private ApplyFixture.Feed hold(int level) {
-    ApplyFixture.Feed kea = start(level);
+  private ApplyFixture.Feed hold() {
+    ApplyFixture.Feed kea = start();
     cluster.settings(
         Settings.newBuilder()
             .setRetainEndedSeconds(60)
@@ -82,7 +81,7 @@ final class HistoryOnHoldTest extends TimelineTestBase {
   @ParameterizedTest
   @EnumSource(Outcome.class)
   void onlyTheLeaseOnHold_isUnknown_fromItsClt(Outcome outcome) {
-    ApplyFixture.Feed kea = hold(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = hold();
     switch (outcome) {
       case STAYS -> tick(300);
       case RENEWED -> send(kea, 300, renewal(300).item());
@@ -115,7 +114,7 @@ final class HistoryOnHoldTest extends TimelineTestBase {
 
   @Test
   void renewal_endsTheDoubt_andContinuesThePeriod() {
-    ApplyFixture.Feed kea = hold(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = hold();
     send(kea, 300, renewal(300).item());
     confirm(kea, 100, 400);
 
@@ -125,7 +124,7 @@ final class HistoryOnHoldTest extends TimelineTestBase {
 
   @Test
   void otherSource_endsTheDoubt_onlyWithARunningFeeder() {
-    ApplyFixture.Feed kea = hold(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = hold();
     ApplyFixture.Feed other = cluster.feed("other", "one");
     resync(other, 300, renewal(20).copy());
     confirm(kea, 100, 350);
@@ -139,7 +138,7 @@ final class HistoryOnHoldTest extends TimelineTestBase {
 
   @Test
   void otherSource_thatStoppedBeforeTheLastRenewal_leavesTheDoubt() {
-    ApplyFixture.Feed kea = hold(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = hold();
     ApplyFixture.Feed former = cluster.feed("former", "one");
     resync(former, 260, renewal(20).copy());
     confirm(former, 260, 270);
@@ -156,21 +155,9 @@ final class HistoryOnHoldTest extends TimelineTestBase {
 
   @Test
   void removalOfTheSource_keepsTheTimeOfTheHoldUnknown() {
-    var unused = hold(LEVEL_SUPPORTED);
+    var unused = hold();
     cluster.apply(Command.newBuilder().setRemoveSource(RemoveSource.newBuilder().setSource("kea")));
 
     assertThat(isCertain(P, 200)).isFalse();
-  }
-
-  @Test
-  void upgradeDuringAHold_keepsItsEarlierTimeUnknown() {
-    ApplyFixture.Feed kea = hold(9);
-    assertThat(isCertain(REPORTED, 200)).isFalse();
-    send(kea, 300, at(300, Y).put(P).item());
-    cluster.apply(ApplyFixture.level(10));
-    confirm(kea, 100, 400);
-
-    assertThat(isCertain(P, 200)).isFalse();
-    assertThat(isCertain(REPORTED, 350)).isTrue();
   }
 }

@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
 import static bindery.store.apply.ApplyFixture.storeTime;
@@ -14,7 +13,6 @@ import bindery.log.v1.EndedPeriods;
 import bindery.log.v1.HistoryRecord;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Item;
-import bindery.log.v1.Lease;
 import bindery.log.v1.LeasePeriod;
 import bindery.log.v1.LeasePeriod.Reason;
 import bindery.log.v1.RemoveSource;
@@ -45,7 +43,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which history records each change writes, and for which times the history is complete. */
@@ -75,9 +72,8 @@ final class LeaseHistoryTest {
     cluster.close();
   }
 
-  /** Bootstraps a cluster at that level, in which X gets P on link 1 behind EAST. */
-  private ApplyFixture.Feed start(int level) {
-    cluster.replayAt(level);
+  /** Bootstraps a cluster in which X gets P on link 1 behind EAST. */
+  private ApplyFixture.Feed start() {
     assertThat(cluster.addLink("one", "2001:db8:1::/64")).isEqualTo(1);
     assertThat(cluster.addLink("two", "2001:db8:2::/64")).isEqualTo(2);
     ApplyFixture.Feed kea = cluster.feed("kea", "one");
@@ -139,7 +135,7 @@ final class LeaseHistoryTest {
 
   @Test
   void renewalInPlace_writesNoRecord_andKeepsTheStartOfThePeriod() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
 
     var unused = kea.send(at(10, X, 1, EAST).put(P));
     assertThat(periods(0)).isEmpty();
@@ -151,31 +147,14 @@ final class LeaseHistoryTest {
 
   @Test
   void move_toAnotherLink_endsThePeriodOnTheFirst() {
-    var unused = start(LEVEL_SUPPORTED).send(at(10, X, 2, EAST).put(P));
+    var unused = start().send(at(10, X, 2, EAST).put(P));
 
     assertThat(periods(0)).containsExactly(new Period(P, X, 1, EAST, 0, 10, Reason.MOVED));
   }
 
   @Test
-  void level4_move_toAnotherRelay_endsThePeriodsOfAllEarlierLeasesWithTheOldRelayData() {
-    ApplyFixture.Feed kea = start(4);
-
-    var unused = kea.send(at(10, X, 1, WEST).put(Q));
-    var unused1 = kea.send(at(20, X, 1, WEST).end(P).end(Q, Lease.EndReason.DECLINED));
-
-    assertThat(periods(0))
-        .containsExactly(
-            new Period(P, X, 1, EAST, 0, 10, Reason.MOVED),
-            new Period(P, X, 1, WEST, 10, 20, Reason.RELEASED),
-            new Period(Q, X, 1, WEST, 10, 20, Reason.DECLINED));
-    assertThat(records(cluster.store(), 1).orElseThrow())
-        .extracting(record -> record.getPeriods().getRelayData().substring(16).toStringUtf8())
-        .containsExactly("port of " + EAST, "port of " + WEST);
-  }
-
-  @Test
   void put_behindAnotherRelay_endsOnlyThePeriodOfItsOwnLease() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
     var unused = kea.send(at(10, X, 1, WEST).put(Q));
     var unused1 = kea.send(at(20, X, 1, WEST).put(P));
 
@@ -184,7 +163,7 @@ final class LeaseHistoryTest {
 
   @Test
   void reassignments_withinOneEntry_recordEveryHolder() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
 
     var unused =
         cluster.group(
@@ -198,7 +177,7 @@ final class LeaseHistoryTest {
 
   @Test
   void expiredLease_thatIsGrantedAgain_endedAtItsExpiry() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
 
     var unused = kea.send(at(10, X, 1, EAST).put(P, 5, 5));
     var unused1 = kea.send(at(100, X, 1, EAST).put(P, 5, 5));
@@ -212,7 +191,7 @@ final class LeaseHistoryTest {
 
   @Test
   void lateUpdate_thatHasAlreadyExpired_endsThePeriodOnce() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
     ExchangeBuilder late = at(10, X, 1, EAST).put(P, 5, 5);
 
     cluster.setNow(NOW + 100);
@@ -225,7 +204,7 @@ final class LeaseHistoryTest {
 
   @Test
   void linkChange_recordsTheFormerLinkAndTheRehomedLease() {
-    var unused = start(LEVEL_SUPPORTED);
+    var unused = start();
 
     cluster.setNow(NOW + 10);
     var unused1 = cluster.putLink(ApplyFixture.link("one", "2001:db8:1:0:8000::/65"));
@@ -237,7 +216,7 @@ final class LeaseHistoryTest {
 
   @Test
   void sweep_recordsWhatTheResyncOmitted() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
 
     cluster.setNow(NOW + 10);
     var unused = kea.send(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
@@ -262,7 +241,7 @@ final class LeaseHistoryTest {
 
   @Test
   void sourceRemoval_recordsItsLeases_andResetsRelayIdsOnlyWithTheLastOne() {
-    var unused = start(LEVEL_SUPPORTED);
+    var unused = start();
     var unused1 = cluster.feed("trial", "one").send(at(5, Y, 2, WEST).put(Q));
 
     cluster.setNow(NOW + 10);
@@ -275,63 +254,20 @@ final class LeaseHistoryTest {
   }
 
   @Test
-  void upgrade_resetsRelayIdsOfASourceThatLevelThreeRemoved() {
-    var unused = start(3);
-    removeSource("kea");
-    assertThat(hasCarriedRelayIds()).isTrue();
-
-    var unused1 = cluster.apply(ApplyFixture.level(4));
-
-    assertThat(hasCarriedRelayIds()).isFalse();
-  }
-
-  @Test
-  void upgrade_startsTheHistoryInTheNextSecond_withPeriodsFromTheLastExchange() {
-    ApplyFixture.Feed kea = start(3);
-    var unused = kea.send(at(10, X, 1, EAST).put(P));
-
-    cluster.setNow(NOW + 20);
-    var unused1 = cluster.apply(ApplyFixture.level(4));
-    var unused2 = kea.send(at(30, X, 1, EAST).end(P));
-
-    assertThat(records(cluster.store(), 20)).isEmpty();
-    assertThat(periods(21)).containsExactly(new Period(P, X, 1, EAST, 10, 30, Reason.RELEASED));
-  }
-
-  // Programs of level 3 write the same rows, so the history must stay out of them.
-  @ParameterizedTest(name = "level {0}")
-  @CsvSource({"2, false, false", "3, true, false", "4, false, true"})
-  void release_isInTheHistory_whichSurvivesARestartFromLevelFourOn(
-      int level, boolean isInTombstone, boolean survives) {
-    var unused = start(level).send(at(10, X, 1, EAST).end(P));
+  void release_isInTheHistory_whichSurvivesARestart() {
+    var unused = start().send(at(10, X, 1, EAST).end(P));
 
     assertThat(periods(0)).containsExactly(new Period(P, X, 1, EAST, 0, 10, Reason.RELEASED));
-    assertThat(cluster.tombstone(P).orElseThrow().former() != null).isEqualTo(isInTombstone);
+
     cluster.close();
     try (BindingStore reopened = BindingStore.open(directory, ApplyFixture.SMALL)) {
-      assertThat(records(reopened, 0).isPresent()).isEqualTo(survives);
+      assertThat(records(reopened, 0)).isPresent();
     }
   }
 
   @Test
-  void buffer_thatDropsRecords_isIncompleteUpToTheirTime() {
-    HistoryBuffer buffer = new HistoryBuffer();
-    byte[] third = new byte[(int) HistoryBuffer.BYTES_MAX / 3];
-    buffer.start(() -> 5);
-
-    buffer.add(10, third);
-    buffer.add(20, third);
-    assertThat(buffer.since(4)).isEmpty();
-    assertThat(buffer.since(5).orElseThrow()).hasSize(2);
-
-    buffer.add(30, third);
-    assertThat(buffer.since(10)).isEmpty();
-    assertThat(buffer.since(11).orElseThrow()).hasSize(2);
-  }
-
-  @Test
   void purge_removesOldRecords_andALongerRetentionDoesNotCoverThemAgain() {
-    ApplyFixture.Feed kea = start(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = start();
     var unused = kea.send(at(10, X, 2, EAST).put(P));
     var unused1 = kea.send(at(1_000, X, 1, EAST).put(P));
 
@@ -372,7 +308,7 @@ final class LeaseHistoryTest {
   @ParameterizedTest
   @ValueSource(ints = {0, 1})
   void verify_findsAMissingRecordOrIndexRow(int row) {
-    var unused = start(LEVEL_SUPPORTED).send(at(10, X, 2, EAST).put(P));
+    var unused = start().send(at(10, X, 2, EAST).put(P));
     Bytes hash = cluster.verify().contentHash();
     try (StoreView view = cluster.view()) {
       assertThat(StoreDigest.read(view, () -> false).hash()).isEqualTo(hash);
@@ -397,7 +333,7 @@ final class LeaseHistoryTest {
   // The old cluster may have granted and ended leases after the snapshot.
   @Test
   void restore_leavesAGapUntilTheFirstEntryOfTheNewCluster() {
-    var unused = start(LEVEL_SUPPORTED);
+    var unused = start();
     var unused1 =
         cluster.apply(
             Command.newBuilder()

@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Item;
@@ -54,25 +53,14 @@ final class PeriodDetailsTest extends TimelineTestBase {
   }
 
   @Test
-  void level6_keepsItsPeriodAndHardwareAddress() {
-    ApplyFixture.Feed kea = start(6);
-    send(kea, 10, grant(10, "fe80::1", "02005e0053b1", "old"));
-    send(kea, 20, grant(20, "fe80::1", "", "new"));
-
-    assertThat(details(15)).containsExactly("02005e0053b1 new");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"6,MOVED,RELEASED", "7,UPDATED,ENDED", LEVEL_SUPPORTED + ",UPDATED,ENDED"})
-  void firstRelayDataAndAssumedRelease_areNeutralFromLevel7(
-      int level, String first, String second) {
-    ApplyFixture.Feed kea = start(level);
+  void firstRelayDataAndAssumedRelease_areNeutral() {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).fromKea().put(P).item());
     send(kea, 20, grant(20, "fe80::1", "", ""));
     Item.Builder end = endedAt(30, at(20, X).end(P)).toBuilder();
     end.getExchangeBuilder().getLeasesBuilder(0).setEndReasonAssumed(true);
     send(kea, 30, end.build());
 
-    assertThat(periods(0, 30)).containsExactly("X 10..20 " + first, "X 20..30 " + second);
+    assertThat(periods(0, 30)).containsExactly("X 10..20 UPDATED", "X 20..30 ENDED");
   }
 }

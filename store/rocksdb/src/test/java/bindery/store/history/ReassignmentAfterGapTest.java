@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -28,15 +27,15 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
     super(directory);
   }
 
-  private ApplyFixture.Feed grant(int level) {
-    ApplyFixture.Feed kea = start(level);
+  private ApplyFixture.Feed grant() {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P).item());
     confirm(kea, 0, 90);
     return kea;
   }
 
-  private void reassignAfterGap(int level, Moment moment) {
-    ApplyFixture.Feed kea = grant(level);
+  private void reassignAfterGap(Moment moment) {
+    ApplyFixture.Feed kea = grant();
     send(kea, 200, BEGIN_SYNC);
     if (moment == Moment.BEFORE_THE_SWEEP) {
       send(kea, 210, END_SYNC);
@@ -52,7 +51,7 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
   @ParameterizedTest
   @EnumSource(Moment.class)
   void formerHolder_isUnknownFromTheGapUntilTheReassignment(Moment moment) {
-    reassignAfterGap(LEVEL_SUPPORTED, moment);
+    reassignAfterGap(moment);
 
     assertThat(unknown(1, 89)).isEmpty();
     assertThat(unknown(201, 230)).containsExactly("END_UNKNOWN 201..230");
@@ -62,7 +61,7 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
 
   @Test
   void formerHolder_replacedByAnotherLength_isUnknownToo() {
-    ApplyFixture.Feed kea = grant(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = grant();
     send(kea, 200, BEGIN_SYNC);
     send(kea, 230, at(230, Y).put(StoreSamples.prefix("3fff:0:100::/52")).fromKea().item());
     send(kea, 240, END_SYNC);
@@ -75,7 +74,7 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
 
   @Test
   void firstResyncOfAnotherFeeder_keepsTheConfirmedTimeCertain() {
-    var unused = grant(LEVEL_SUPPORTED);
+    var unused = grant();
     tick(200);
     ApplyFixture.Feed successor =
         cluster.feed(
@@ -92,15 +91,8 @@ final class ReassignmentAfterGapTest extends TimelineTestBase {
   }
 
   @Test
-  void level9_keepsItsResult() {
-    reassignAfterGap(9, Moment.BEFORE_THE_SWEEP);
-
-    assertThat(unknown(201, 230)).isEmpty();
-  }
-
-  @Test
   void reassignmentWithoutAGap_hasAnExactTime() {
-    ApplyFixture.Feed kea = grant(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = grant();
     send(kea, 230, at(230, Y).put(P).item());
     confirm(kea, 0, 300);
 

@@ -44,8 +44,8 @@ final class ReplayDetectorTest extends TimelineTestBase {
   }
 
   @Test
-  void endedLease_importedTwiceAtLevel5_isListedOnce() {
-    ApplyFixture.Feed kea = start(5);
+  void endedLease_importedTwice_isListedOnce() {
+    ApplyFixture.Feed kea = start();
     for (long time : new long[] {30, 60}) {
       send(kea, time, at(10, X).put(P, 100, 100).item());
       send(kea, time, at(10, X).end(P, Lease.EndReason.REMOVED).item());

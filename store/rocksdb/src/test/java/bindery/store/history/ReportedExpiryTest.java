@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -23,15 +22,12 @@ final class ReportedExpiryTest extends TimelineTestBase {
 
   @ParameterizedTest
   @CsvSource({
-    LEVEL_SUPPORTED + ", 7200, EXPIRED, true",
-    LEVEL_SUPPORTED + ", 7200, RELEASED, false",
-    LEVEL_SUPPORTED + ", 0, EXPIRED, false",
-    "7, 0, EXPIRED, false",
-    "7, 7200, EXPIRED, false"
+    "7200, EXPIRED, true",
+    "7200, RELEASED, false",
+    "0, EXPIRED, false",
   })
-  void end_isIgnoredOnlyIfTheClockCausedIt(
-      int level, long ahead, EndReason reason, boolean isKept) {
-    ApplyFixture.Feed kea = start(level);
+  void end_isIgnoredOnlyIfTheClockCausedIt(long ahead, EndReason reason, boolean isKept) {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 1_000, 1_000).item());
 
     Item end = at(10, X).end(P, reason).current().item();
@@ -42,14 +38,13 @@ final class ReportedExpiryTest extends TimelineTestBase {
 
   @ParameterizedTest
   @CsvSource({
-    LEVEL_SUPPORTED + ", -2000, false",
-    LEVEL_SUPPORTED + ", -100, true",
-    LEVEL_SUPPORTED + ", 10, true",
-    "7, -2000, true"
+    "-2000, false",
+    "-100, true",
+    "10, true",
   })
   void copy_fromServerThatIsAhead_preventsSweepUnlessExpiredByBothClocks(
-      int level, long granted, boolean isKept) {
-    ApplyFixture.Feed kea = start(level);
+      long granted, boolean isKept) {
+    ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).put(P, 1_000, 1_000).item());
     assertThat(kea.sendWithClock(alive(0), NOW + 7_200).hasRefusal()).isFalse();
 
@@ -59,15 +54,10 @@ final class ReportedExpiryTest extends TimelineTestBase {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    LEVEL_SUPPORTED + ", 10, false, true",
-    LEVEL_SUPPORTED + ", 20, true, true",
-    "9, -2000, true, true",
-    LEVEL_SUPPORTED + ", -2000, true, false"
-  })
+  @CsvSource({"10, false, true", "20, true, true", "-2000, true, false"})
   void expiry_ofAChangedGrantOrWithoutAClock_endsTheLeaseUnlessItIsOlder(
-      int level, long cltt, boolean reportsClock, boolean ends) {
-    ApplyFixture.Feed kea = start(level);
+      long cltt, boolean reportsClock, boolean ends) {
+    ApplyFixture.Feed kea = start();
     send(kea, 20, at(10, X).put(P, 1_000, 1_000).item());
     if (reportsClock) {
       assertThat(kea.sendWithClock(alive(0), NOW + 20).hasRefusal()).isFalse();

@@ -13,7 +13,6 @@ import bindery.log.v1.Item;
 import bindery.log.v1.RemoveFeeder;
 import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Settings;
-import bindery.log.v1.SourceGap;
 import bindery.model.Bytes;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
@@ -186,37 +185,6 @@ final class SourceCoverageTest extends TimelineTestBase {
     cluster.settings(Settings.newBuilder().setRetainHistorySeconds(DAY));
 
     assertThat(unknown(20, 20)).containsExactly("SOURCE_GAP 20..20 kea");
-  }
-
-  @Test
-  void level5_storesTheGapsThatItsReleaseStored() {
-    ApplyFixture.Feed kea = start(5);
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(100));
-    ApplyFixture.Feed partner = cluster.feed("kea", "two");
-    send(kea, 50, alive(START + NOW + 40));
-    send(partner, 140, alive(0));
-    send(partner, 200, BEGIN_SYNC);
-    send(partner, 210, END_SYNC);
-    send(partner, 500, alive(0));
-    cluster.settings(Settings.newBuilder().setSourceSilentAfterSeconds(DAY));
-    for (int run = 2; run <= 4; run++) {
-      resync(cluster.feed("kea", "run" + run), run * 300L);
-    }
-
-    try (StoreView view = cluster.view()) {
-      PinnedSnapshot pinned = view.pin();
-      List<SourceGap> gaps = SourceGapLog.read(pinned.reader());
-      pinned.release();
-      assertThat(gaps.subList(1, gaps.size()))
-          .map(
-              gap ->
-                  gap.getReason()
-                      + " "
-                      + (gap.getSince() - START - NOW)
-                      + ".."
-                      + (gap.getUntil() - START - NOW))
-          .containsExactly("MISSED 40..210", "SILENT 210..500", "MISSED 500..1200");
-    }
   }
 
   @Test

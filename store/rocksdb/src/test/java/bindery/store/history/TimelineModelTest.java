@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -31,8 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Tests that the timeline equals a plain list of what a simulated server did, under random grants,
- * renewals, moves, releases, expiries, late updates, resyncs, purges and restarts. Every fourth
- * seed runs at an older level, from 6 on.
+ * renewals, moves, releases, expiries, late updates, resyncs, purges and restarts.
  */
 final class TimelineModelTest {
   private static final int STEPS = 250;
@@ -83,10 +81,6 @@ final class TimelineModelTest {
   @ParameterizedTest
   @MethodSource("seeds")
   void timeline_matchesTheList(int seed) {
-    if (seed % 4 == 0) {
-      int olderLevels = LEVEL_SUPPORTED - 6;
-      cluster.replayAt(6 + seed / 4 % olderLevels);
-    }
     random = new Random(seed);
     for (int step = 0; step < STEPS; step++) {
       advance(2 * random.nextInt(1, 6));

@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static bindery.store.apply.ApplyFixture.START;
@@ -13,13 +12,12 @@ import bindery.log.v1.Settings;
 import bindery.model.Bytes;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
+import bindery.store.row.MetaKey;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests whom a timeline lists, and when their periods end. */
 final class TimelineReaderTest extends TimelineTestBase {
@@ -71,20 +69,6 @@ final class TimelineReaderTest extends TimelineTestBase {
     assertThat(periods(1, 30)).containsExactly("X 10..30 MOVED", "X 30..130 REASON_UNSPECIFIED");
     assertThat(timeline(IN_P, 15, 15).periods().get(0).relayData().hex())
         .endsWith(Bytes.of("port 1".getBytes(StandardCharsets.US_ASCII)).hex());
-  }
-
-  @Test
-  void belowTheLevel_otherInterfaceIdWritesNothing_andAllTimesAreUnknown() {
-    ApplyFixture.Feed kea = start(4);
-    send(kea, 10, at(10, X).line("port 1", "fe80::1").put(P, 100, 100).item());
-    send(kea, 30, at(30, X).line("port 2", "fe80::1").put(P, 100, 100).item());
-    assertThat(hasRecords()).isFalse();
-    assertThat(unknown(1, 30)).containsExactly("BEFORE_RECORDS 1..30");
-
-    var unused = cluster.apply(ApplyFixture.level(6));
-    confirm(kea, 0, 41);
-    assertThat(unknown(1, 40)).containsExactly("BEFORE_RECORDS 1..30");
-    assertThat(periods(1, 40)).containsExactly("X 10..130 REASON_UNSPECIFIED");
   }
 
   @Test
@@ -187,19 +171,6 @@ final class TimelineReaderTest extends TimelineTestBase {
   }
 
   @Test
-  void releaseRecordedAtLevel5_isNoProofOfNobodyAfterTheUpgrade() {
-    ApplyFixture.Feed kea = start(5);
-    send(kea, 10, at(10, X).put(P, 100, 100).item());
-    send(kea, 60, at(10, X).end(P).item());
-    cluster.setNow(NOW + 70);
-    var unused = cluster.apply(ApplyFixture.level(6));
-    confirm(kea, 0, 90);
-
-    assertThat(periods(1, 89)).containsExactly("X 10..10 RELEASED");
-    assertThat(unknown(1, 89)).containsExactly("BEFORE_RECORDS 1..70");
-  }
-
-  @Test
   void moveBeforeASweep_isUnknownSinceTheLastExchange() {
     ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).line("port 1", "fe80::1").put(P, 100, 100).item());
@@ -264,10 +235,9 @@ final class TimelineReaderTest extends TimelineTestBase {
     purgeAt(2 * DAY);
   }
 
-  @ParameterizedTest
-  @CsvSource({"6, 1120", LEVEL_SUPPORTED + ", 1150"})
-  void serverClockBehind_isCorrected(int level, long expiry) {
-    ApplyFixture.Feed kea = start(level);
+  @Test
+  void serverClockBehind_isCorrected() {
+    ApplyFixture.Feed kea = start();
     for (long time : new long[] {100, 150}) {
       cluster.setNow(NOW + time);
       Item grant = at(time - 30, time == 100 ? X : Y).put(P, 1_000, 1_000).item();
@@ -278,7 +248,7 @@ final class TimelineReaderTest extends TimelineTestBase {
     }
 
     assertThat(periods(1, 150))
-        .containsExactly("X 100..150 REASSIGNED", "Y 150.." + expiry + " REASON_UNSPECIFIED");
+        .containsExactly("X 100..150 REASSIGNED", "Y 150..1150 REASON_UNSPECIFIED");
   }
 
   @Test
@@ -312,5 +282,18 @@ final class TimelineReaderTest extends TimelineTestBase {
     assertThat(timeline(IN_P, 5, 5).isTruncated()).isFalse();
     assertThat(periods(5, 5)).containsExactly("X 4..6 REASSIGNED");
     assertThat(periods(20_101, 20_101)).containsExactly("X 20100..20102 REASSIGNED");
+  }
+
+  @Test
+  void releaseRecordedBeforeTheStartOfTheTimeline_isNoProofOfNobody() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P, 100, 100).item());
+    send(kea, 60, endedAt(10, at(10, X).end(P)));
+    cluster.writeRows(
+        (rows, batch) -> batch.put(MetaKey.TIMELINE_FROM, ApplyFixture.storeTime(NOW + 71)));
+    confirm(kea, 0, 90);
+
+    assertThat(periods(1, 89)).containsExactly("X 10..10 RELEASED");
+    assertThat(unknown(1, 89)).containsExactly("BEFORE_RECORDS 1..70");
   }
 }

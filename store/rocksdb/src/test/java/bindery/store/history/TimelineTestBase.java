@@ -1,6 +1,5 @@
 package bindery.store.history;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -54,18 +53,11 @@ abstract class TimelineTestBase {
   }
 
   /** Bootstraps a cluster whose source is fed and covered from time 0. */
-  ApplyFixture.Feed start(int level) {
-    cluster.replayAt(level);
+  ApplyFixture.Feed start() {
     ApplyFixture.Feed kea = cluster.feed("kea", "one");
     resync(kea, 0);
-    if (level >= 6) {
-      confirm(kea, 0, 0);
-    }
+    confirm(kea, 0, 0);
     return kea;
-  }
-
-  ApplyFixture.Feed start() {
-    return start(LEVEL_SUPPORTED);
   }
 
   void resync(ApplyFixture.Feed feed, long time, ExchangeBuilder... exchanges) {

@@ -12,21 +12,18 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class LinkEditorTest {
-  private static void put(int level, int subnets) throws RefusedException {
+  private static void put(int subnets) throws RefusedException {
     Link.Builder link = Link.newBuilder().setName("a");
     for (int id = 1; id <= subnets; id++) {
       link.addSubnets(SourceSubnet.newBuilder().setSource("kea").setSubnetId(id));
     }
     LinkChange change = LinkChange.newBuilder().setPut(PutLink.newBuilder().setLink(link)).build();
-    assertThat(new LinkEditor(List.of(), 0, LevelRules.of(level)).apply(change).getId()).isOne();
+    assertThat(new LinkEditor(List.of(), 0, EntryLimits.STANDARD).apply(change).getId()).isOne();
   }
 
   @Test
-  void apply_tooManyParts_dependsOnTheClusterLevel() throws RefusedException {
-    put(1, 100_001);
-    assertThatThrownBy(() -> put(2, 100_001)).hasMessageContaining("limit of 100000");
-    assertThatThrownBy(() -> put(7, 100_001)).hasMessageContaining("limit of 100000");
-    put(8, 100_001);
-    assertThatThrownBy(() -> put(8, 300_001)).hasMessageContaining("limit of 300000");
+  void apply_tooManyParts_isRefused() throws RefusedException {
+    put(300_000);
+    assertThatThrownBy(() -> put(300_001)).hasMessageContaining("limit of 300000");
   }
 }

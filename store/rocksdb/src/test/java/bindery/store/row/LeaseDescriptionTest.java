@@ -10,7 +10,6 @@ import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
 import bindery.model.Bytes;
 import bindery.model.LeaseKey;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
@@ -111,7 +110,7 @@ final class LeaseDescriptionTest {
   void correction_ofOnlyThisField_isAppliedIfAllowed(String field, @TempDir Path directory)
       throws Exception {
     try (ApplyFixture cluster = new ApplyFixture(directory)) {
-      ApplyFixture.Feed kea = start(cluster);
+      ApplyFixture.Feed kea = cluster.feed("kea", "one");
       send(cluster, kea, 10, put(10).item());
       Item.Builder correction = merged(put(10).copy(), leaseWith(field)).toBuilder();
       correction.getExchangeBuilder().setReportConflicts(true);
@@ -135,7 +134,7 @@ final class LeaseDescriptionTest {
   void renewal_thatChangesOnlyThisField_storesItAndMayEndThePeriod(
       String field, @TempDir Path directory) throws Exception {
     try (ApplyFixture cluster = new ApplyFixture(directory)) {
-      ApplyFixture.Feed kea = start(cluster);
+      ApplyFixture.Feed kea = cluster.feed("kea", "one");
       send(cluster, kea, 10, put(10).item());
       send(cluster, kea, 20, merged(put(20), leaseWith(field)));
 
@@ -151,7 +150,7 @@ final class LeaseDescriptionTest {
     LeaseDescription recorded =
         expected(field).isInHistory() ? descriptionWith(field) : LeaseDescription.EMPTY;
     try (ApplyFixture cluster = new ApplyFixture(directory)) {
-      ApplyFixture.Feed kea = start(cluster);
+      ApplyFixture.Feed kea = cluster.feed("kea", "one");
       send(cluster, kea, 10, merged(put(10), leaseWith(field)));
       assertThat(periods(cluster)).containsExactly(recorded);
 
@@ -231,11 +230,6 @@ final class LeaseDescriptionTest {
 
   private static long sizeBound(LeaseDescription description) {
     return LeaseRecord.maxEncodedSize(Bytes.EMPTY, description, "", 1);
-  }
-
-  private static ApplyFixture.Feed start(ApplyFixture cluster) {
-    cluster.replayAt(BindingStore.LEVEL_SUPPORTED);
-    return cluster.feed("kea", "one");
   }
 
   private static ExchangeBuilder put(long time) {

@@ -99,8 +99,27 @@ public final class RowCodecFuzz {
       return;
     }
     check(
-        LeaseRow.decode(lease.encode(true)).equals(lease), "the lease differs after a round trip");
+        LeaseRow.decode(lease.encode()).equals(asStored(lease)),
+        "the lease differs after a round trip");
     check(LeaseRow.hasBinding(row) == (lease.binding() != null), "owned or not: " + lease);
+  }
+
+  // A former binding without relay data is read, but never written.
+  private static LeaseRow asStored(LeaseRow lease) {
+    Tombstone end = lease.tombstone();
+    if (end == null || end.former() == null || !end.former().relayData().isEmpty()) {
+      return lease;
+    }
+    return LeaseRow.ended(
+        new Tombstone(
+            end.client(),
+            end.cltt(),
+            end.feeder(),
+            end.sequence(),
+            end.end(),
+            end.omittedBy(),
+            null,
+            end.supersededUntil()));
   }
 
   private static void fuzzClientData(byte[] row) {

@@ -63,13 +63,14 @@ class RowEncodingTest {
     assertHex(withSource.encode(), "03 01 02 00000007 000300010a0b0c0d0e0f");
     assertThat(LeaseRow.decode(withSource.encode())).isEqualTo(withSource);
     assertThat(LeaseRow.hasBinding(withSource.encode())).isTrue();
-    assertHex(
-        LeaseRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(false), "01 02 00 14 03 05 28");
+    assertHex(LeaseRow.ended(new Tombstone(null, 10, 3, 5, 20)).encode(), "01 02 00 14 03 05 28");
     FormerBinding former = new FormerBinding(7, List.of(), List.of(), Bytes.EMPTY);
     LeaseRow withFormer = LeaseRow.ended(new Tombstone(null, 10, 3, 5, 20, null, former));
-    assertHex(withFormer.encode(true), "02 02 00 14 03 05 28 07 00 00");
+
     assertHex(withFormer.encode(), "01 02 00 14 03 05 28");
-    assertThat(LeaseRow.decode(withFormer.encode(true))).isEqualTo(withFormer);
+    // Only version 0.x writes format 02.
+    assertThat(LeaseRow.decode(Bytes.parseHex("02020014030528070000").toArray()))
+        .isEqualTo(withFormer);
     byte[] ownedInFormat2 = owned.encode();
     ownedInFormat2[0] = 2;
     assertThatThrownBy(() -> LeaseRow.decode(ownedInFormat2))

@@ -5,7 +5,6 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
-import bindery.store.model.LevelRules;
 import bindery.store.model.LinkHint;
 import java.util.List;
 
@@ -29,21 +28,16 @@ public final class RowSeeds {
     byte[] row = BindingCodec.encode(binding, Schema.ROW_FORMAT_NEWEST);
     Tombstone explicit = new Tombstone(CLIENT, 10, 3, 5, 20);
     Tombstone inferred =
-        new Tombstone(
-            CLIENT,
-            10,
-            3,
-            5,
-            20,
-            new LeaseSource(2, 4),
-            FormerBinding.of(binding, LevelRules.of(3)));
+        new Tombstone(CLIENT, 10, 3, 5, 20, new LeaseSource(2, 4), FormerBinding.of(binding));
     return List.of(
         seed(0, row),
         seed(2, row),
-        seed(1, LeaseRow.boundTo(binding.key(), 0).encode(false)),
-        seed(1, LeaseRow.boundTo(binding.key(), 300).encode(false)),
-        seed(1, LeaseRow.ended(explicit).encode(false)),
-        seed(1, LeaseRow.ended(inferred).encode(true)));
+        seed(1, LeaseRow.boundTo(binding.key(), 0).encode()),
+        seed(1, LeaseRow.boundTo(binding.key(), 300).encode()),
+        seed(1, LeaseRow.ended(explicit).encode()),
+        seed(1, LeaseRow.ended(inferred).encode()),
+        // A tombstone in format 02, which only version 0.x writes.
+        seed(1, Bytes.parseHex("02020014030528070000").toArray()));
   }
 
   private static LeaseRecord lease(LeaseKey.Kind kind, String prefix, long end) {

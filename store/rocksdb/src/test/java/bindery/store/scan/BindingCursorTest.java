@@ -14,6 +14,7 @@ import bindery.model.RemoteId;
 import bindery.store.RocksDbFixture;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
+import bindery.store.model.ClusterTime;
 import bindery.store.model.StoreException;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
@@ -21,6 +22,7 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseRow;
+import bindery.store.row.MetaKey;
 import bindery.store.row.Tombstone;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -96,6 +98,13 @@ class BindingCursorTest {
         : LeaseKey.ofPrefix(new Ipv6Prefix(address.masked(length), length));
   }
 
+  // Answers move a grant that is later than cluster time back, so the store needs that time.
+  private RocksDbFixture openDatabase() {
+    RocksDbFixture fixture = new RocksDbFixture(temp);
+    fixture.write(batch -> batch.put(MetaKey.CLUSTER_TIME, ClusterTime.ofSecond(NOW).unixMillis()));
+    return fixture;
+  }
+
   private static Model fill(RocksDbFixture fixture, Random random, int count) {
     Model model = new Model();
     for (int i = 0; i < count; i++) {
@@ -164,7 +173,7 @@ class BindingCursorTest {
   @MethodSource("seeds")
   void scan_anySelector_findsWhatTheModelFinds(long seed) {
     Random random = new Random(seed);
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       Model model = fill(fixture, random, 60 * (int) seed);
       if (seed % 2 == 0) {
         fixture.flush();
@@ -208,7 +217,7 @@ class BindingCursorTest {
 
   @Test
   void scan_emptyStore_findsNothing() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp);
+    try (RocksDbFixture fixture = openDatabase();
         StoreView view = fixture.view()) {
       List<Integer> any = List.of();
       assertThat(scanKeys(view, new BindingSelector.ByLink(List.of(7)), true)).isEmpty();
@@ -226,7 +235,7 @@ class BindingCursorTest {
 
   @Test
   void suspend_midScan_releasesMemtablesAndResumesInSameSnapshot() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       List<BindingRecord> bindings = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         bindings.add(StoreSamples.binding(1, StoreSamples.client(i)));
@@ -256,7 +265,7 @@ class BindingCursorTest {
   // Varies the density, so that the binding iterator switches between stepping and seeking.
   @Test
   void scan_byRemoteWithSparseAndDenseMatches_findsAll() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       List<BindingKey> expected = new ArrayList<>();
       fixture.write(
           batch -> {
@@ -281,7 +290,7 @@ class BindingCursorTest {
   // S-61, S-63: an expired or ended lease does not match, but the enclosing prefix does.
   @Test
   void scan_byAddressOfEndedLease_findsEnclosingPrefix() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       LeaseKey ended = StoreSamples.address("2001:db8::1");
       LeaseKey tombstoned = StoreSamples.address("2001:db8::2");
       LeaseKey inner = StoreSamples.prefix("2001:db8::/64");
@@ -299,7 +308,7 @@ class BindingCursorTest {
             batch.put(
                 ColumnFamily.LEASE,
                 Keys.lease(0, tombstoned),
-                LeaseRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1)).encode(false));
+                LeaseRow.ended(new Tombstone(StoreSamples.client(1), 1, 1, 1, 1)).encode());
           });
       try (StoreView view = fixture.view()) {
         for (String text : List.of("2001:db8::1", "2001:db8::2", "2001:db8::4")) {
@@ -319,7 +328,7 @@ class BindingCursorTest {
   // V-28: no query finds the rows of another VPN.
   @Test
   void scan_rowsOfAnotherSpace_areNotFound() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       BindingRecord other =
           StoreSamples.binding(
               9,
@@ -343,7 +352,7 @@ class BindingCursorTest {
 
   @Test
   void scan_rowLargerThanTheBuffer_isReadWhole() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       BindingRecord large = StoreSamples.binding(1, StoreSamples.CLIENT);
       large.setRelayData(Bytes.wrap(new byte[60_000]));
       large.setIds(List.of(StoreSamples.RELAY), large.remoteIds());
@@ -359,7 +368,7 @@ class BindingCursorTest {
 
   @Test
   void cursor_inWrongState_throwsIllegalState() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       StoreView view = fixture.view();
       BindingCursor cursor = view.scan(new BindingSelector.ByLink(List.of(1)), false, NOW);
       assertThatIllegalStateException().isThrownBy(cursor::row);
@@ -377,14 +386,13 @@ class BindingCursorTest {
 
   @Test
   void scan_indexRowWithoutBinding_isAStoreException() {
-    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+    try (RocksDbFixture fixture = openDatabase()) {
       BindingKey gone = new BindingKey(1, StoreSamples.CLIENT);
       LeaseKey lease = StoreSamples.address("2001:db8::1");
       fixture.write(
           batch -> {
             batch.put(ColumnFamily.REMOTE, Keys.remote(0, StoreSamples.REMOTE, gone));
-            batch.put(
-                ColumnFamily.LEASE, Keys.lease(0, lease), LeaseRow.boundTo(gone, 0).encode(false));
+            batch.put(ColumnFamily.LEASE, Keys.lease(0, lease), LeaseRow.boundTo(gone, 0).encode());
           });
       try (StoreView view = fixture.view();
           BindingCursor cursor =

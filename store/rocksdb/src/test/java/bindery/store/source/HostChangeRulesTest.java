@@ -37,7 +37,7 @@ final class HostChangeRulesTest {
     hosts.store.addLink("unused", "2001:db8:3::/64");
     hosts.store.stepAll();
     hosts.owner.send(onSecondLink(NOW));
-    // The session is older than the level, so only its batches name the machine.
+    // The session names no host, so only its batches name the machine.
     long next = hosts.source().getFeeders(0).getLastSequence() + 1;
     hosts.store.apply(
         Command.newBuilder()

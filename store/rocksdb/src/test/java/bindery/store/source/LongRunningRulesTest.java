@@ -27,12 +27,8 @@ final class LongRunningRulesTest {
   }
 
   @Test
-  void open_longRunning_isStoredFromLevel5AndNeverMakesTheSourceSilent(@TempDir Path directory) {
+  void open_longRunning_isStoredAndNeverMakesTheSourceSilent(@TempDir Path directory) {
     try (ApplyFixture store = new ApplyFixture(directory)) {
-      store.replayAt(4);
-      assertThat(open(store, true).getLongRunning()).isFalse();
-
-      var unused = store.apply(ApplyFixture.level(5));
       assertThat(open(store, false).getLongRunning()).isFalse();
       assertThat(open(store, true).getLongRunning()).isTrue();
 

@@ -1,6 +1,5 @@
 package bindery.store.source;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.BEGIN_SYNC;
 import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
@@ -30,6 +29,8 @@ import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.CompactLeaseList;
+import bindery.store.row.Keys;
+import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseRow;
 import bindery.store.row.LeaseSource;
 import bindery.store.row.MarkPage;
@@ -90,13 +91,20 @@ final class ResyncMarksTest {
     IntStream.range(0, count).forEach(number -> send(feed, put(number)));
   }
 
-  private ApplyFixture.Feed imported(int level) {
-    store.replayAt(level);
+  private ApplyFixture.Feed imported() {
     ApplyFixture.Feed kea = store.feed("kea", "a");
     begin(kea, LEASES);
     send(kea, END_SYNC);
     var unused1 = store.stepAll();
     return kea;
+  }
+
+  // A source that an early version 0.x created has no count of its leases.
+  private static void forgetLeaseCounts(ApplyFixture fixture) {
+    fixture.writeRows(
+        (rows, batch) ->
+            SourceTable.readStored(rows)
+                .forEach(source -> LeaseCounts.delete(batch, source.getId())));
   }
 
   private List<Integer> stored() {
@@ -118,9 +126,13 @@ final class ResyncMarksTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"5, 5", LEVEL_SUPPORTED + ", 1"})
-  void unchangedResync_rewritesNoBinding_scansAtMostOnce_andLeavesNoMark(int level, int steps) {
-    ApplyFixture.Feed kea = imported(level);
+  @CsvSource({"false, 5", "true, 1"})
+  void unchangedResync_rewritesNoBinding_scansAtMostOnce_andLeavesNoMark(
+      boolean hasCount, int steps) {
+    ApplyFixture.Feed kea = imported();
+    if (!hasCount) {
+      forgetLeaseCounts(store);
+    }
     byte[] before = StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow());
 
     begin(kea, LEASES);
@@ -129,7 +141,7 @@ final class ResyncMarksTest {
     send(kea, END_SYNC);
 
     assertThat(store.stepAll())
-        .as("four steps that count at level 5, and one that ends the job")
+        .as("four steps that count the leases if necessary, and one that ends the job")
         .isEqualTo(steps);
     assertThat(stored()).hasSize(LEASES);
     assertThat(StoreSamples.row(store.binding(0, StoreSamples.client(3)).orElseThrow()))
@@ -161,12 +173,24 @@ final class ResyncMarksTest {
   }
 
   @Test
-  void resyncThatIsOpenWhileTheLevelRises_keepsLeasesMarkedEitherWay() {
-    ApplyFixture.Feed kea = imported(4);
-    begin(kea, 5);
+  void resyncThatAnOldVersionBegan_keepsLeasesMarkedEitherWay() {
+    ApplyFixture.Feed kea = imported();
+    forgetLeaseCounts(store);
+    begin(kea, 0);
+    // That version marked a lease in its binding, with the generation of the resync.
+    for (int number = 0; number < 5; number++) {
+      LeaseKey key = lease(number);
+      store.editBindingOf(
+          key,
+          binding -> {
+            LeaseRecord lease = binding.indexedLease(key);
+            LeaseSource before = lease.sources().get(0);
+            binding.put(
+                lease.withSources(List.of(new LeaseSource(before.id(), before.generation() + 1))));
+          });
+    }
     assertThat(hasMarks()).isFalse();
 
-    var unused = store.apply(ApplyFixture.level(5));
     IntStream.range(5, 9).forEach(number -> send(kea, put(number)));
     send(kea, END_SYNC);
     var unused1 = store.stepAll();
@@ -176,7 +200,7 @@ final class ResyncMarksTest {
 
   @Test
   void incompleteResync_removesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = imported();
     begin(kea, 3);
     send(kea, END_INCOMPLETE);
 
@@ -187,7 +211,7 @@ final class ResyncMarksTest {
 
   @Test
   void sweepAboveTheLimit_isHeld_andKeepsItsMarksUntilItIsAccepted() {
-    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = imported();
     begin(kea, 3);
     send(kea, END_SYNC);
     var unused = store.stepAll();
@@ -208,7 +232,7 @@ final class ResyncMarksTest {
 
   @Test
   void expiredLeases_doNotCountAsLive_andAreSweptIfOmitted() {
-    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = imported();
     store.setNow(NOW + 2 * ExchangeBuilder.VALID);
     begin(kea, 4);
     send(kea, END_SYNC);
@@ -223,7 +247,7 @@ final class ResyncMarksTest {
 
   @Test
   void removingASource_deletesOnlyItsMarks() {
-    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = imported();
     begin(kea, LEASES);
     begin(store.feed("other", "a"), 2);
 
@@ -251,11 +275,14 @@ final class ResyncMarksTest {
 
   @Test
   void sweep_readsNoBindingOfAnotherSource_onceAnOldLeaseRowIsUpgraded() {
-    var unused = imported(4);
+    var unused = imported();
     ApplyFixture.Feed other = store.feed("other", "a");
     resyncWithoutLeases(other);
+    forgetLeaseCounts(store);
+    byte[] withoutSource = LeaseRow.boundTo(new BindingKey(0, StoreSamples.client(3))).encode();
+    store.writeRows(
+        (rows, batch) -> batch.put(ColumnFamily.LEASE, Keys.lease(0, lease(3)), withoutSource));
     assertThat(sourceInRow(store, 3)).isZero();
-    var unused1 = store.apply(ApplyFixture.level(5));
 
     resyncWithoutLeases(other);
     assertThat(sourceInRow(store, 3)).isPositive();
@@ -282,7 +309,7 @@ final class ResyncMarksTest {
 
   @Test
   void malformedUnchangedItem_isRejected() {
-    ApplyFixture.Feed kea = imported(LEVEL_SUPPORTED);
+    ApplyFixture.Feed kea = imported();
     for (String leases : List.of("0020", "ff", "0101", "81" + "00".repeat(17))) {
       Unchanged.Builder item = Unchanged.newBuilder().setLeases(ByteString.fromHex(leases));
       assertThat(kea.send(Item.newBuilder().setUnchanged(item).build()).getOutcome())
@@ -322,28 +349,31 @@ final class ResyncMarksTest {
     return IntStream.rangeClosed(1, GeneratedCases.count(6));
   }
 
-  /** Three feeders of two sources resync at random, on this level and on the one before it. */
+  /**
+   * Three feeders of two sources resync at random, in a store with lease counts and in one without.
+   */
   @ParameterizedTest
   @MethodSource("seeds")
-  void anyResyncs_leaveTheSameLeasesAsMarksInTheBindings(int seed) {
+  void anyResyncs_leaveTheSameLeasesWithAndWithoutCounts(int seed) {
     Random random = new Random(seed);
     JobLimits neverHeld = new JobLimits(3, 1_000, LEASES, LEASES);
-    try (ApplyFixture before = new ApplyFixture(directory.resolve("before"), neverHeld);
-        ApplyFixture after = new ApplyFixture(directory.resolve("after"), neverHeld)) {
+    try (ApplyFixture scanned = new ApplyFixture(directory.resolve("scanned"), neverHeld);
+        ApplyFixture counted = new ApplyFixture(directory.resolve("counted"), neverHeld)) {
       List<ApplyFixture.Feed> feeds = new ArrayList<>();
-      for (ApplyFixture each : List.of(before, after)) {
-        each.replayAt(5 - (each == before ? 1 : 0));
+      for (ApplyFixture each : List.of(scanned, counted)) {
+
         feeds.addAll(
             List.of(each.feed("kea", "a"), each.feed("kea", "b"), each.feed("other", "a")));
       }
+      forgetLeaseCounts(scanned);
       for (int step = 0; step < 600; step++) {
         int feeder = random.nextInt(3);
         Item item = randomItem(random, step);
         assertThat(feeds.get(3 + feeder).send(item)).isEqualTo(feeds.get(feeder).send(item));
         if (random.nextInt(4) == 0) {
-          List.of(before, after).forEach(ApplyFixture::stepAll);
-          assertThat(sources(after)).as("step %d", step).isEqualTo(sources(before));
-          assertThat(sourcesInRows(after)).isEqualTo(onlySources(before));
+          List.of(scanned, counted).forEach(ApplyFixture::stepAll);
+          assertThat(sources(counted)).as("step %d", step).isEqualTo(sources(scanned));
+          assertThat(sourcesInRows(counted)).isEqualTo(onlySources(scanned));
         }
       }
     }

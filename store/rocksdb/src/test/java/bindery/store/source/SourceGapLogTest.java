@@ -9,12 +9,9 @@ import bindery.log.v1.SourceGaps;
 import bindery.store.RocksDbFixture;
 import bindery.store.StoreView;
 import bindery.store.model.ClusterTime;
-import bindery.store.model.EntryLimits;
-import bindery.store.model.LevelRules;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,8 +84,7 @@ final class SourceGapLogTest {
       read(
           database,
           reader -> {
-            LevelRules rules = new LevelRules(Schema.LEVEL_SUPPORTED, EntryLimits.STANDARD);
-            SourceGapLog log = SourceGapLog.of(reader, rules, ClusterTime.ofUnixSeconds(NOW));
+            SourceGapLog log = new SourceGapLog(reader, ClusterTime.ofUnixSeconds(NOW));
             log.addMissed(Source.newBuilder().setName(ADDED.getSource()).build(), ADDED.getSince());
             database.write(log::writeTo);
           });

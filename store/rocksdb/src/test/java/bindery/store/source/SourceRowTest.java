@@ -29,7 +29,6 @@ import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
 import bindery.store.apply.ExchangeBuilder;
 import bindery.store.apply.TwoHosts;
-import bindery.store.row.Schema;
 import bindery.store.tool.IncarnationReset;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,12 +53,10 @@ final class SourceRowTest {
     this.directory = directory;
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {4, 5, Schema.LEVEL_SUPPORTED})
-  void restore_changesOnlyTheCompletenessOfEachSource(int level) {
+  @Test
+  void restore_changesOnlyTheCompletenessOfEachSource() {
     List<Source> before;
     try (ApplyFixture store = new ApplyFixture(directory)) {
-      store.replayAt(level);
       store.apply(
           Command.newBuilder()
               .setSetCluster(
@@ -85,7 +82,7 @@ final class SourceRowTest {
               before.get(0).toBuilder()
                   .setFed(false)
                   .setPartlyFed(true)
-                  .setRestoredUntil(level >= 5 ? START + NOW : 0)
+                  .setRestoredUntil(START + NOW)
                   .build(),
               before.get(1),
               before.get(2));

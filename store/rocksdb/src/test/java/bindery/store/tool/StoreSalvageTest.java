@@ -25,7 +25,6 @@ import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
-import bindery.store.row.Schema;
 import bindery.store.row.Tombstone;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -51,7 +50,6 @@ final class StoreSalvageTest {
   StoreSalvageTest(@TempDir Path store) {
     this.store = store;
     try (ApplyFixture cluster = new ApplyFixture(store)) {
-      var unused = cluster.apply(ApplyFixture.level(Schema.LEVEL_SUPPORTED));
       ApplyFixture.Feed kea = cluster.feed("kea", "one");
       List.of(ApplyFixture.BEGIN_SYNC, ApplyFixture.END_SYNC, coverage(NOW)).forEach(kea::send);
       for (int client = 1; client <= 4; client++) {

@@ -61,8 +61,7 @@ class StoreVerifierTest {
         MetaKey.APPLIED.toBytes(),
         MetaRowCodec.encodeApplied(new AppliedIndex(1, 9)));
     Tombstone tombstone = new Tombstone(StoreSamples.CLIENT, 5, 1, 1, 20);
-    batch.put(
-        ColumnFamily.LEASE, Keys.lease(0, TOMBSTONED), LeaseRow.ended(tombstone).encode(false));
+    batch.put(ColumnFamily.LEASE, Keys.lease(0, TOMBSTONED), LeaseRow.ended(tombstone).encode());
     batch.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, TOMBSTONED));
     Link link = Link.newBuilder().setId(7).setName("edge").build();
     batch.put(ColumnFamily.LINK, Keys.link(7), MetaRowCodec.encodeMessage(link));
@@ -164,7 +163,7 @@ class StoreVerifierTest {
 
   @Test
   void verify_leaseRowWithAnotherSource_reportsIt() {
-    byte[] row = LeaseRow.boundTo(KEY, 99).encode(false);
+    byte[] row = LeaseRow.boundTo(KEY, 99).encode();
 
     assertThat(verify(b -> b.put(ColumnFamily.LEASE, Keys.lease(0, ADDRESS), row)).errors())
         .singleElement()
@@ -184,7 +183,7 @@ class StoreVerifierTest {
                 b.put(
                     ColumnFamily.LEASE,
                     Keys.lease(0, StoreSamples.address("2001:db8::2")),
-                    LeaseRow.boundTo(KEY, 0).encode(false)),
+                    LeaseRow.boundTo(KEY, 0).encode()),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(151, KEY)),
             b -> b.put(ColumnFamily.EXPIRY, Keys.expiry(20, 0, PREFIX)));
     List<String> labels = List.of("client", "relay", "remote", "lease", "expiry", "expiry");
@@ -219,7 +218,7 @@ class StoreVerifierTest {
                             ColumnFamily.LEASE,
                             Keys.lease(0, ADDRESS),
                             LeaseRow.boundTo(new BindingKey(7, StoreSamples.client(1)), 0)
-                                .encode(false)))
+                                .encode()))
                 .errors())
         .anyMatch(error -> error.contains("but the lease index assigns it to"));
     BindingRecord late = binding();
@@ -294,7 +293,7 @@ class StoreVerifierTest {
                         b.put(
                             ColumnFamily.LEASE,
                             Keys.lease(0, TOMBSTONED),
-                            LeaseRow.ended(later).encode(false)))
+                            LeaseRow.ended(later).encode()))
                 .contentHash())
         .isNotEqualTo(plain.contentHash());
     Settings settings = Settings.newBuilder().setRetainEndedSeconds(60).build();

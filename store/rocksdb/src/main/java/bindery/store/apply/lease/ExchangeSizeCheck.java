@@ -26,10 +26,10 @@ final class ExchangeSizeCheck {
   private long largestBytes;
 
   /** Creates the check for one exchange. Call this before looking up any of its leases. */
-  ExchangeSizeCheck(Overlay overlay, EntryLimits limits, int source) {
+  ExchangeSizeCheck(Overlay overlay, int source) {
     this.overlay = overlay;
     this.source = source;
-    this.limits = limits;
+    limits = overlay.limits();
     initialBytes = overlay.bytes();
   }
 

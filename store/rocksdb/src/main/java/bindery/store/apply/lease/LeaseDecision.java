@@ -22,7 +22,7 @@ public final class LeaseDecision {
   /**
    * Describes where a put goes.
    *
-   * @param line the line that the put has or assumes; unknown below level 6
+   * @param line the line that the put has or assumes
    */
   record Placement(@Nullable BindingRecord target, ClientLine line, boolean createsBinding) {
     static final Placement NONE = new Placement(null, ClientLine.UNKNOWN, false);

@@ -36,8 +36,7 @@ import org.jspecify.annotations.Nullable;
  * and needs no scan.
  *
  * <p>A link's summary becomes less precise above 16 ranges or 64 ids, and keeps its ranges until
- * the link is empty. That can cause a needless scan or wait. The upgrade to level 9 scans all
- * bindings once.
+ * the link is empty. That can cause a needless scan or wait.
  */
 public final class LinkOutliers {
   public static final byte KEY_TYPE = 3;

@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Each such link-address has a row in {@code meta}, with pairs of a link and the latest end of a
  * lease there, in seconds since 2000 on the server's clock. Re-homing rebuilds the pairs of the
- * links that it invalidates, and below level 9 all rows. An instance holds the changes of one
- * {@link Overlay}.
+ * links that it invalidates. An instance holds the changes of one {@link Overlay}.
  */
 public final class RelayLinks {
   public static final byte KEY_TYPE = 7;

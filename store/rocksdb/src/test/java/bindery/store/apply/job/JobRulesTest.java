@@ -103,24 +103,6 @@ class JobRulesTest {
   }
 
   @Test
-  void level8_rehome_linkChangedAgain_restarts() {
-    store.replayAt(8);
-    feedAll();
-    int one =
-        store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64")).getLink().getLink().getId();
-    store.stepOnce();
-    long before = store.jobs().get(0).getId();
-    int two =
-        store.putLink(ApplyFixture.link("edge-2", "2001:db8:1::/80")).getLink().getLink().getId();
-    Job job = store.jobs().get(0);
-    assertThat(store.jobs()).hasSize(1);
-    assertThat(job.getId()).isGreaterThan(before);
-    assertThat(job.getRehome().getLinksList()).containsExactly(one, two);
-    store.stepAll();
-    assertThat(bindingsOn(two)).isEqualTo(CLIENTS);
-  }
-
-  @Test
   void rehome_linkDeleted_leavesNothingOnIt() {
     int id =
         store.putLink(ApplyFixture.link("edge-1", "2001:db8:1::/64")).getLink().getLink().getId();

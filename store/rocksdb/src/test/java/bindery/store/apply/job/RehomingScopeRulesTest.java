@@ -8,10 +8,17 @@ import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
+import bindery.store.apply.lease.LinkOutliers;
+import bindery.store.model.ClusterTime;
+import bindery.store.model.EntryLimits;
+import bindery.store.rocks.RowIterator;
+import bindery.store.row.ColumnFamily;
 import bindery.store.scan.BindingSelector;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -187,19 +194,44 @@ final class RehomingScopeRulesTest {
     assertThat(store.jobs()).isEqualTo(large);
   }
 
+  private void startJob(Consumer<JobCommandApplier> start) {
+    store.writeRows(
+        (rows, batch) -> {
+          ClusterTime time = ClusterTime.ofSecond(ApplyFixture.storeTime(ApplyFixture.NOW));
+          JobCommandApplier jobs =
+              new JobCommandApplier(
+                  rows, rows.topology(), new JobLimits(1, 1_000, 1, 1), EntryLimits.STANDARD, time);
+          start.accept(jobs);
+          jobs.writeTo(batch);
+        });
+  }
+
+  // Data of version 0.x may have no outliers.
+  private void deleteOutliers() {
+    store.writeRows(
+        (rows, batch) -> {
+          try (RowIterator outliers =
+              rows.prefix(ColumnFamily.META, new byte[] {LinkOutliers.KEY_TYPE})) {
+            while (outliers.next()) {
+              batch.delete(ColumnFamily.META, outliers.key());
+            }
+          }
+        });
+  }
+
   @Test
-  void upgrade_duringAScan_continuesIt_andFindsOlderOutliers() {
-    store.replayAt(8);
+  void scansOfAMigration_continueBesideAChange_andFindOlderOutliers() {
     fill(1, 3);
     fill(4, 2, "2001:db8:4");
     fill(5, 2, "2001:db8:5");
     store.putLink(link(3));
+    startJob(
+        jobs -> assertThat(jobs.startFullRehoming(Set.of(1, 2, 3), Set.of()).getDone()).isFalse());
     Job older = store.jobs().get(0);
+    deleteOutliers();
+    startJob(JobCommandApplier::startRecordingOutliers);
 
-    store.apply(ApplyFixture.level(9));
-    store.restart();
     store.putLink(link(4));
-
     assertThat(store.jobs()).startsWith(older);
     assertThat(waiting()).containsExactly(1, 2, 3, 4);
     store.stepAll();
@@ -212,15 +244,14 @@ final class RehomingScopeRulesTest {
   }
 
   @Test
-  void upgrade_blocksNoExistingLink() {
-    store.replayAt(8);
+  void scanForOutliers_blocksNoExistingLink() {
     fill(1, 2);
-
-    store.apply(ApplyFixture.level(9));
+    startJob(JobCommandApplier::startRecordingOutliers);
     assertThat(store.jobs()).hasSize(1);
     assertThat(waiting()).isEmpty();
 
     store.putLink(link(3));
+
     assertThat(waiting()).containsExactly(3);
   }
 }

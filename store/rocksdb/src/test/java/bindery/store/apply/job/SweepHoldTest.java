@@ -131,33 +131,6 @@ final class SweepHoldTest {
   }
 
   @Test
-  void level8_neitherChecksNorKeepsTheHold() {
-    store.replayAt(8);
-    resync(kea, 0, 0);
-    List<Job> before = store.jobs();
-    check();
-    kea.send(grant(AROUND_0_AND_1, NOW));
-    assertThat(store.jobs()).isEqualTo(before);
-    assertThat(stored()).hasSize(LEASES);
-
-    resync(kea, 0, 6);
-    assertThat(stored()).hasSize(6);
-  }
-
-  @Test
-  void holdOfLevel8_followsTheNewRulesAfterTheUpgrade() {
-    store.replayAt(8);
-    resync(kea, 0, 0);
-    kea.send(grant(AROUND_0_AND_1, NOW));
-    store.apply(ApplyFixture.level(9));
-    resync(kea, 3, LEASES, grant(AROUND_0_AND_1, NOW));
-    check();
-
-    assertThat(stored()).containsExactly(2, 3, 4, 5, 6, 7, 8, 9);
-    assertThat(onHold()).containsExactly(1L);
-  }
-
-  @Test
   void laterResync_withinTheLimit_removesLeaseThatIsNotOnHold() {
     loseAllExcept();
     resync(kea, 0, 8);

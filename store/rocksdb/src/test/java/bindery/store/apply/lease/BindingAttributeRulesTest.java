@@ -1,6 +1,5 @@
 package bindery.store.apply.lease;
 
-import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.ApplyFixture.storeTime;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -72,6 +71,19 @@ class BindingAttributeRulesTest {
         .options("new");
   }
 
+  private static ExchangeBuilder sameLine(long clt) {
+    return ExchangeBuilder.of(ALICE, clt)
+        .relayed("old")
+        .relay(StoreSamples.RELAY)
+        .remote(StoreSamples.REMOTE)
+        .options("new");
+  }
+
+  private void assertNewOptions(long clt) {
+    assertThat(storedBinding().cltt()).isEqualTo(storeTime(clt));
+    assertThat(storedBinding().options()).isEqualTo(option("new"));
+  }
+
   private BindingRecord storedBinding() {
     return store.binding(link, ALICE).orElseThrow();
   }
@@ -93,9 +105,9 @@ class BindingAttributeRulesTest {
     assertThat(binding.options()).isEqualTo(option("old"));
   }
 
-  // From level 6 on, the row keeps the line, and only answers omit it.
-  private void assertDirect(int level) {
-    assertThat(storedBinding().relayData()).isEqualTo(level < 6 ? Bytes.EMPTY : relayData("old"));
+  // The row keeps the line, and only answers omit it.
+  private void assertDirect() {
+    assertThat(storedBinding().relayData()).isEqualTo(relayData("old"));
     try (StoreView view = store.view();
         BindingCursor rows = view.scan(new BindingSelector.All(List.of()), false, 0)) {
       assertThat(rows.next()).isTrue();
@@ -150,14 +162,12 @@ class BindingAttributeRulesTest {
     assertThat(storedBinding().relayData()).isEqualTo(relayData("new"));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {5, LEVEL_SUPPORTED})
+  @Test
   @DisplayName("3.8, S-54: a direct exchange drops relay data and keeps the ids")
-  void put_newerDirect_dropsDataAndKeepsIds(int level) {
-    store.replayAt(level);
+  void put_newerDirect_dropsDataAndKeepsIds() {
     feed.send(ExchangeBuilder.of(ALICE, 11).put(LEASE).options("new"));
     BindingRecord binding = storedBinding();
-    assertDirect(level);
+    assertDirect();
     assertThat(binding.relayIds()).containsExactly(StoreSamples.RELAY);
     assertThat(binding.remoteIds()).containsExactly(StoreSamples.REMOTE);
     assertThat(binding.options()).isEqualTo(option("new"));
@@ -171,51 +181,44 @@ class BindingAttributeRulesTest {
     assertNew(11);
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {5, LEVEL_SUPPORTED})
-  void seen_direct_dropsDataAndKeepsIds(int level) {
-    store.replayAt(level);
+  @Test
+  void seen_direct_dropsDataAndKeepsIds() {
     feed.send(ExchangeBuilder.of(ALICE, 11).seen(LEASE));
-    assertDirect(level);
+    assertDirect();
     assertThat(storedBinding().relayIds()).containsExactly(StoreSamples.RELAY);
     assertThat(storedBinding().cltt()).isEqualTo(storeTime(11));
   }
 
   @Test
-  void level5_put_newLeaseInOlderExchange_keepsAttributes() {
-    store.replayAt(5);
-    feed.send(relayed(9).put(OTHER));
+  void put_newLeaseInOlderExchange_keepsAttributes() {
+    feed.send(sameLine(9).put(OTHER));
     assertOld(10);
     assertThat(storedBinding().leases()).containsOnlyKeys(LEASE, OTHER);
   }
 
   @Test
-  void level5_put_newLeaseAtSameTime_replacesAttributes() {
-    store.replayAt(5);
-    partner.send(relayed(10).put(OTHER));
-    assertNew(10);
+  void put_newLeaseAtSameTime_replacesAttributes() {
+    partner.send(sameLine(10).put(OTHER));
+    assertNewOptions(10);
   }
 
   @Test
-  void level5_copy_newLeaseAtSameTime_keepsAttributes() {
-    store.replayAt(5);
-    partner.send(relayed(10).put(OTHER).copy());
+  void copy_newLeaseAtSameTime_keepsAttributes() {
+    partner.send(sameLine(10).put(OTHER).copy());
     assertOld(10);
     assertThat(storedBinding().leases()).containsOnlyKeys(LEASE, OTHER);
   }
 
   @Test
-  void level5_copy_newer_replacesAttributes() {
-    store.replayAt(5);
-    partner.send(relayed(11).put(OTHER).copy());
-    assertNew(11);
+  void copy_newer_replacesAttributes() {
+    partner.send(sameLine(11).put(OTHER).copy());
+    assertNewOptions(11);
   }
 
   @Test
-  void level5_put_withEndOfLastLease_isComparedWithPreviousClt() {
-    store.replayAt(5);
+  void put_withEndOfLastLease_isComparedWithPreviousClt() {
     feed.send(old(20).seen(LEASE));
-    feed.send(relayed(15).end(LEASE).put(OTHER));
+    feed.send(sameLine(15).end(LEASE).put(OTHER));
     assertOld(20);
     assertThat(storedBinding().leases()).containsOnlyKeys(OTHER);
   }

@@ -86,13 +86,4 @@ final class DifferenceRulesTest {
 
     assertThat(result).isEqualTo(ItemResult.getDefaultInstance());
   }
-
-  @Test
-  void level7_reportsNoConflicts(@TempDir Path directory) {
-    try (TwoHosts old = new TwoHosts(directory, 7)) {
-      ItemResult result = old.owner.send(at(0, NOW).put(lease(7)).reportConflicts());
-
-      assertThat(result).isEqualTo(ItemResult.getDefaultInstance());
-    }
-  }
 }

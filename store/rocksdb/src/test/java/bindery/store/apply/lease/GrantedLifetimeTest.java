@@ -5,20 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.StoreView;
 import bindery.store.apply.AnswerProperties;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
 import bindery.store.apply.LogEntryArbitraries;
+import bindery.store.row.LeaseRecord;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a grant in the future is answered with the granted lifetime, and is not lost. */
 final class GrantedLifetimeTest {
@@ -38,10 +36,8 @@ final class GrantedLifetimeTest {
     store.close();
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {7, BindingStore.LEVEL_SUPPORTED})
-  void clockThatIsSetBack_extendsNoLifetime(int level) {
-    store.replayAt(level);
+  @Test
+  void clockThatIsSetBack_extendsNoLifetime() {
     kea.sendWithClock(grantAt(NOW).item(), NOW - 2 * 86_400);
     assertThat(answeredLifetime()).isEqualTo(1_800);
   }
@@ -51,15 +47,6 @@ final class GrantedLifetimeTest {
     kea.send(grantAt(NOW + 7_200));
     kea.send(ExchangeBuilder.of(CLIENT, NOW).seen(PREFIX));
     assertThat(answeredLifetime()).isEqualTo(1_800);
-  }
-
-  @Test
-  void grantThatLevel6MovedToClusterTime_survivesTheUpgrade() {
-    store.replayAt(6);
-    kea.send(grantAt(NOW + 7_200));
-    store.setNow(NOW + 10);
-    store.apply(ApplyFixture.level(BindingStore.LEVEL_SUPPORTED));
-    assertThat(answeredLifetime()).isEqualTo(1_790);
   }
 
   private static ExchangeBuilder grantAt(long time) {
@@ -75,5 +62,41 @@ final class GrantedLifetimeTest {
       answers.checkQueriesAgree();
       return Objects.requireNonNull(answers.leases().get(PREFIX)).valid();
     }
+  }
+
+  @Test
+  void grantInTheFuture_thatAnOldVersionMovedToClusterTime_keepsItsExpiry() {
+    kea.send(grantAt(NOW));
+    long granted = ApplyFixture.storeTime(NOW + 7_200);
+    store.editBindingOf(
+        PREFIX,
+        binding -> {
+          binding.put(withGrant(binding.indexedLease(PREFIX), granted));
+          binding.setCltt(granted);
+        });
+    store.setNow(NOW + 10);
+    store.apply(LogEntryArbitraries.barrier());
+
+    assertThat(answeredLifetime()).isEqualTo(1_790);
+  }
+
+  private static LeaseRecord withGrant(LeaseRecord lease, long granted) {
+    return new LeaseRecord(
+        lease.key(),
+        lease.iaid(),
+        granted,
+        lease.preferredEnd(),
+        lease.validEnd(),
+        granted,
+        lease.hint(),
+        lease.feeder(),
+        lease.sequence(),
+        lease.sources(),
+        lease.options(),
+        lease.description(),
+        granted,
+        lease.isLineAssumed(),
+        lease.isEndDisputed(),
+        lease.isOlderAtServer());
   }
 }

@@ -87,13 +87,4 @@ final class GuestClockRulesTest {
 
     assertThat(hosts.granted(4)).isEqualTo(TIME);
   }
-
-  @Test
-  void level10_keepsTheGuestsTimes(@TempDir Path directory) {
-    try (TwoHosts old = new TwoHosts(directory, 10)) {
-      old.guest().sendWithClock(put(0, TIME + 60).item(), TIME + 60);
-
-      assertThat(old.granted(0)).isEqualTo(TIME + 60);
-    }
-  }
 }

@@ -75,10 +75,6 @@ final class LineRulesTest {
     }
   }
 
-  private void upgrade() {
-    store.apply(ApplyFixture.level(6));
-  }
-
   private static ExchangeBuilder on(String line, Duid client, long clt) {
     return direct(client, clt).line(line, "fe80::1").linkAddress("2001:db8:1::1").fromKea();
   }
@@ -128,19 +124,6 @@ final class LineRulesTest {
         .containsExactly(bindingOf(SECOND).key());
     assertThat(ends(FIRST)).isEmpty();
     assertThat(ends(SECOND)).isEmpty();
-  }
-
-  @Test
-  void put_onASecondLineBelowLevel6_isRepairedByTheNextRenewal() {
-    store.replayAt(5);
-    kea.send(on("a", A, 99_000).put(FIRST));
-    kea.send(on("b", A, 99_001).put(SECOND));
-    assertThat(lineOf(FIRST)).isEqualTo("b");
-
-    upgrade();
-    kea.send(on("a", A, 99_002).put(FIRST));
-
-    assertThat(List.of(lineOf(FIRST), lineOf(SECOND))).containsExactly("a", "b");
   }
 
   @Test
@@ -309,15 +292,12 @@ final class LineRulesTest {
   }
 
   @Test
-  void interfaceId_selectsTheLinkFromLevel6AndAfterRenumbering() {
-    store.replayAt(5);
+  void interfaceId_selectsTheLink_alsoAfterRenumbering() {
     int vlan = store.putLink(vlan(5)).getLink().getLink().getId();
     LeaseKey pooled = prefix("3fff:5:0:100::/56");
     LeaseKey reserved = prefix("3fff:ee::/48");
     kea.send(on("v5", A, 99_000).subnet(5).put(pooled).put(reserved));
-    assertThat(bindingOf(pooled).link()).isEqualTo(link);
 
-    upgrade();
     assertThat(List.of(bindingOf(pooled).link(), bindingOf(reserved).link())).containsOnly(vlan);
     store.putLink(vlan(6));
     kea.send(direct(A, 99_001).subnet(5).put(reserved));

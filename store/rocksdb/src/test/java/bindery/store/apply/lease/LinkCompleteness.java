@@ -38,7 +38,7 @@ public final class LinkCompleteness {
 
   /** Checks the state after an entry. Call this for every entry. */
   public void check(StoreView view) {
-    LinkResolver links = new LinkResolver(view.topology(), view::sources, view.rules());
+    LinkResolver links = new LinkResolver(view.topology(), view::sources);
     Map<LeaseKey, Placement> current = new HashMap<>();
     for (BindingRecord binding : readBindings(view)) {
       for (LeaseRecord lease : binding.leases().values()) {
@@ -69,9 +69,8 @@ public final class LinkCompleteness {
     if (view.linksChanged() != view.revision()) {
       return before.mustMove() && before.resolved() == resolved;
     }
-    // Older levels let too few links wait if no link has a subnet id.
-    return view.rules().rehomesSelectively()
-        && (before.mustMove() || before.resolved() == binding.link())
+
+    return (before.mustMove() || before.resolved() == binding.link())
         && resolve(links, before.binding(), lease) == resolved;
   }
 
@@ -83,8 +82,7 @@ public final class LinkCompleteness {
   private static void checkRelayFinds(StoreView view, BindingRecord binding, LeaseRecord lease) {
     Ipv6Address relay = lease.hint().linkAddress();
     Link link = view.topology().byId(binding.link()).orElse(Link.getDefaultInstance());
-    if (view.rules().followsServerSubnet()
-        && relay != null
+    if (relay != null
         && lease.hint().hasSubnet()
         && lease.hint().name().isEmpty()
         && lease.isLive(view.clusterTime().second())

@@ -3,7 +3,6 @@ package bindery.store.apply.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.ItemResult;
-import bindery.log.v1.Link;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.store.StoreSamples;
@@ -129,26 +128,6 @@ class LinkResolutionRulesTest {
     feed.send(alice(10).subnet(17).linkAddress("2001:db8:1::9").put(NOWHERE));
     feed.send(alice(20).subnet(18).linkAddress("2001:db8:1::9").put(NOWHERE));
     assertOn(one, NOWHERE);
-  }
-
-  @Test
-  void levelUpgrade_rehomesLeasesPlacedBySubnetId(@TempDir Path temp) {
-    try (ApplyFixture old = new ApplyFixture(temp)) {
-      old.replayAt(1);
-      int relayed = old.addLink("edge-1", "2001:db8:1::/64");
-      Link.Builder numbered =
-          ApplyFixture.link("edge-2", "2001:db8:2::/64").addSubnets(ApplyFixture.subnet("kea", 18));
-      int bySubnet = old.putLink(numbered).getLink().getLink().getId();
-      ApplyFixture.Feed before = old.feed("kea", "a");
-      before.send(alice(10).subnet(18).linkAddress("2001:db8:1::9").put(LEASE));
-      assertThat(old.binding(bySubnet, ALICE)).isPresent();
-
-      old.apply(ApplyFixture.level(2));
-      var unused = old.stepAll();
-      assertThat(old.binding(bySubnet, ALICE)).isEmpty();
-      assertThat(old.binding(relayed, ALICE).orElseThrow().leases()).containsOnlyKeys(LEASE);
-      assertThat(old.verify().errors()).isEmpty();
-    }
   }
 
   @Test

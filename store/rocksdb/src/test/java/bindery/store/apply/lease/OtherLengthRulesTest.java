@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
-import bindery.store.BindingStore;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;
@@ -14,8 +13,6 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how a prefix replaces one of another length, together with the other rules. */
 final class OtherLengthRulesTest {
@@ -40,12 +37,10 @@ final class OtherLengthRulesTest {
     }
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {8, BindingStore.LEVEL_SUPPORTED})
-  void firstRelayedExchange_endsTheOldPrefix_fromLevel9(int level) {
-    store.replayAt(level);
+  @Test
+  void firstRelayedExchange_endsTheOldPrefix() {
     kea.send(at(0, X).line("port", "fe80::a").put(NEW));
-    assertThat(store.bindingOf(OLD).isEmpty()).isEqualTo(level >= 9);
+    assertThat(store.bindingOf(OLD)).isEmpty();
   }
 
   @Test

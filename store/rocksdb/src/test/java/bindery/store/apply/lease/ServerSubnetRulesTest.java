@@ -77,7 +77,6 @@ final class ServerSubnetRulesTest {
     "nothing confirms the id, 3, 3fff::1, 2"
   })
   void put_isOnTheLinkThatTwoFactsSelect(String reason, int subnet, String address, int link) {
-
     feed.send(alice(10, subnet).put(StoreSamples.address(address)));
 
     assertThat(linksOfAlice()).containsExactly(link);
@@ -85,13 +84,9 @@ final class ServerSubnetRulesTest {
   }
 
   @Test
-  void upgrade_movesStoredLeases() {
-    store.replayAt(6);
+  void leasesOfOneClient_followTheirOwnSubnets() {
     feed.send(alice(10, 1).put(MODEM));
     feed.send(alice(11, 3).put(ELSEWHERE));
-    assertThat(linksOfAlice()).containsExactly(2);
-
-    store.apply(ApplyFixture.level(7));
 
     assertThat(linksOfAlice()).containsExactly(1, 3);
     assertThat(linksOfRelay()).containsExactly(1, 2, 3);

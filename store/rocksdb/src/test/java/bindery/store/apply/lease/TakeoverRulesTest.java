@@ -9,8 +9,10 @@ import static bindery.store.apply.TwoHosts.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Lease.EndReason;
+import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ApplyFixture.Feed;
 import bindery.store.apply.TwoHosts;
+import bindery.store.model.Guests;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -34,18 +36,6 @@ final class TakeoverRulesTest {
 
   private Feed importer() {
     return hosts.store.feed(TwoHosts.session("import").setLongRunning(false).setAwaitsRepair(true));
-  }
-
-  @Test
-  void approvedHold_atLevel10_removesAnOlderVersionToo(@TempDir Path directory) {
-    try (TwoHosts old = new TwoHosts(directory, 10)) {
-      old.owner.send(put(1, NOW));
-      old.resync(old.takeOver(), 0, 1);
-
-      old.acceptSweep();
-
-      assertThat(old.served()).containsExactly(0);
-    }
   }
 
   @Test
@@ -125,5 +115,22 @@ final class TakeoverRulesTest {
     spare.sendWithClock(put(4, granted).copy().item(), NOW + 400 + lead);
 
     assertThat(hosts.holds(7, lease(4))).isTrue();
+  }
+
+  @Test
+  void refusalThatAnOldVersionRecorded_counts_unlessItWasATestLongBeforeTheMove() {
+    Feed guest = hosts.guest();
+    long refused = ApplyFixture.START + NOW + 10;
+    hosts.store.editSource(
+        "kea", source -> source.getFeedersBuilder(1).getGuestBuilder().setFirstRefusal(refused));
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 60))
+        .hasValue(refused);
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
+        .isEmpty();
+
+    guest.send(put(1, NOW));
+
+    assertThat(Guests.firstRefusal(hosts.source().getFeeders(1).getGuest(), refused + 86_400))
+        .hasValue(refused);
   }
 }

@@ -198,14 +198,6 @@ class UpdateOrderRulesTest {
     assertBindingClt(ApplyFixture.NOW - 60);
   }
 
-  @Test
-  void oldExchange_otherLeaseInFutureAtLevel6_setsCltOfBindingBack() {
-    store.replayAt(6);
-    feed.send(alice(ApplyFixture.NOW + 500).put(LEASE));
-    feed.send(alice(ApplyFixture.NOW - 60).put(OTHER));
-    assertBindingClt(ApplyFixture.NOW - 60);
-  }
-
   private void assertBindingClt(long seconds) {
     assertThat(store.binding(link, ALICE).orElseThrow().cltt()).isEqualTo(storeTime(seconds));
   }
@@ -294,17 +286,6 @@ class UpdateOrderRulesTest {
     assertThat(feed.send(alice(10).seen(LEASE))).isEqualTo(STALE);
     assertThat(store.holder("2001:db8:1::1")).isEmpty();
     assertThat(store.verify().bindings()).isZero();
-  }
-
-  @Test
-  void level6_put_sourceClockAhead_doesNotExtendLifetime() {
-    store.replayAt(6);
-    feed.send(
-        ExchangeBuilder.of(StoreSamples.client(1), ApplyFixture.NOW + 5_000).put(LEASE, 50, 100));
-    LeaseRecord stored = store.lease(link, StoreSamples.client(1), LEASE);
-    assertThat(stored.granted()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 5_000));
-    assertThat(stored.preferredEnd()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 50));
-    assertThat(stored.validEnd()).isEqualTo(ApplyFixture.storeTime(ApplyFixture.NOW + 100));
   }
 
   @Test

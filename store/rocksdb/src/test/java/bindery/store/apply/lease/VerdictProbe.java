@@ -3,7 +3,7 @@ package bindery.store.apply.lease;
 import bindery.log.v1.Item;
 import bindery.model.DhcpTime;
 import bindery.store.StoreView;
-import bindery.store.model.LevelRules;
+import bindery.store.model.EntryLimits;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowReader;
 import bindery.store.source.FeederRecord;
@@ -29,9 +29,9 @@ public record VerdictProbe(String verdict, boolean wins, long version) {
   public static VerdictProbe of(StoreView view, String source, String feeder, Item exchange) {
     PinnedSnapshot pinned = view.pin();
     try {
-      SourceTable sources = new SourceTable(pinned.reader(), view.rules(), view.clusterTime());
+      SourceTable sources = new SourceTable(pinned.reader(), view.clusterTime());
       FeederRecord sender = Objects.requireNonNull(sources.findFeeder(source, feeder));
-      LeaseDecision decision = decide(pinned.reader(), view.rules(), sender, exchange);
+      LeaseDecision decision = decide(pinned.reader(), sender, exchange);
       return new VerdictProbe(
           decision.verdict().name(),
           decision.applies(),
@@ -41,21 +41,20 @@ public record VerdictProbe(String verdict, boolean wins, long version) {
     }
   }
 
-  private static LeaseDecision decide(
-      RowReader reader, LevelRules rules, FeederRecord sender, Item item) {
+  private static LeaseDecision decide(RowReader reader, FeederRecord sender, Item item) {
     long cltt = DhcpTime.ofUnixSeconds(item.getExchange().getCltt());
     if (sender.isGuest()) {
       sender.hosts().observeGuestClt(cltt);
     } else {
       sender.observeClt(cltt);
     }
-    LinkResolver links =
-        new LinkResolver(reader.topology(), () -> SourceTable.readStored(reader), rules);
+    LinkResolver links = new LinkResolver(reader.topology(), () -> SourceTable.readStored(reader));
     links.registerSource(sender.source().id(), sender.source().name());
     List<LeaseDecision> found = new ArrayList<>();
     var result =
         new ExchangeApplier(
-                new Overlay(reader, rules, sender.time(), new SweepHolds(reader), links),
+                new Overlay(
+                    reader, EntryLimits.STANDARD, sender.time(), new SweepHolds(reader), links),
                 links,
                 null,
                 (exchange, hint, subnet, decisions, origin, overlay, now) ->
@@ -63,7 +62,8 @@ public record VerdictProbe(String verdict, boolean wins, long version) {
                 (origin, lease) -> {},
                 sender.time().second())
             .apply(
-                new ExchangePrefetcher(List.of(item), sender.source().id(), rules.limits(), links),
+                new ExchangePrefetcher(
+                    List.of(item), sender.source().id(), EntryLimits.STANDARD, links),
                 0,
                 sender.origin(sender.lastSequence() + 1),
                 sender);

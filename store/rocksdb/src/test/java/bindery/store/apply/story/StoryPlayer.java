@@ -61,7 +61,6 @@ final class StoryPlayer {
     on("operator approves (\\S+)", line -> approve(host(line)));
     on("operator removes (\\S+)", this::remove);
     on("operator sets retain-ended (\\S+)", line -> setRetainEnded(seconds(line, 1)));
-    on("cluster has level (\\d+)", this::setLevel);
     ask("(\\S+): (\\S+) (\\S+) ([^\\s,]+)(?:, ?(.+))?", line -> List.of(update(line)));
     ask("router", line -> clients.routes(store));
     ask("on hold", line -> clients.onHold(store));
@@ -200,13 +199,6 @@ final class StoryPlayer {
 
   private void setRetainEnded(long seconds) {
     store.settings(Settings.newBuilder().setRetainEndedSeconds(seconds));
-  }
-
-  private void setLevel(MatchResult line) {
-    if (!hosts.isEmpty()) {
-      throw new IllegalArgumentException("the level must be chosen before the first host starts");
-    }
-    store.replayAt(Integer.parseInt(line.group(1)));
   }
 
   private void apply(Command.Builder command) {
