@@ -111,7 +111,7 @@ final class ArchitectureTest {
       List.of(
           "store.model store.row store.rocks store.scan store.source store.history"
               + " store.apply.clock store.apply.lease store.apply.diagnostics store.apply.job store.apply"
-              + " store store.tool",
+              + " store store.tool store.migrate",
           "raft.storage raft.model raft.peer raft.checkpoint raft.ratis raft.propose raft.member raft.task raft",
           "leasequery.stats leasequery.admission leasequery.answer leasequery.active leasequery.udp leasequery.tcp leasequery",
           "routes.kernel routes routes.command",

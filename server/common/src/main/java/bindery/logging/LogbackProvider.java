@@ -38,6 +38,8 @@ public final class LogbackProvider extends LogbackServiceProvider {
           Map.entry("bindery.feeder", Level.INFO),
           Map.entry("bindery.kea", Level.INFO),
           Map.entry("bindery.routes", Level.INFO),
+          // A restore and a recovery show the progress of a conversion too.
+          Map.entry("bindery.raft.storage.StoreConversion", Level.INFO),
           // Ratis logs ordinary NotLeader answers as errors, and every retry of an append or
           // install.
           Map.entry("org.apache.ratis", Level.WARN),

@@ -72,47 +72,33 @@ public final class FeedStream implements AutoCloseable {
   // Held while calling the listener, to keep the calls in order. Acquired before the monitor.
   private final ReentrantLock deliveryLock = new ReentrantLock();
 
-  @GuardedBy("this")
-  private @Nullable FeedOutbox outbox; // null until the first session opens
+  @GuardedBy("this") private @Nullable FeedOutbox outbox; // null until the first session opens
 
-  @GuardedBy("this")
-  private @Nullable FeedCall call;
+  @GuardedBy("this") private @Nullable FeedCall call;
 
-  @GuardedBy("this")
-  private @Nullable Opened opened;
+  @GuardedBy("this") private @Nullable Opened opened;
 
-  @GuardedBy("this")
-  private @Nullable ApiException failure;
+  @GuardedBy("this") private @Nullable ApiException failure;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
-  @GuardedBy("this")
-  private boolean hasUnconfirmedOpen; // an open request may still be committed
+  @GuardedBy("this") private boolean hasUnconfirmedOpen; // an open request may still be committed
 
-  @GuardedBy("this")
-  private int flushers;
+  @GuardedBy("this") private int flushers;
 
-  @GuardedBy("this")
-  private long deliveredThrough;
+  @GuardedBy("this") private long deliveredThrough;
 
-  @GuardedBy("this")
-  private final FeedRetryPolicy retryPolicy;
+  @GuardedBy("this") private final FeedRetryPolicy retryPolicy;
 
-  @GuardedBy("this")
-  private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
+  @GuardedBy("this") private Supplier<OptionalDouble> syncShare = OptionalDouble::empty;
 
-  @GuardedBy("this")
-  private @Nullable LongSupplier arrivalDelayMillis;
+  @GuardedBy("this") private @Nullable LongSupplier arrivalDelayMillis;
 
-  @GuardedBy("this")
-  private @Nullable BatchPacer pacer;
+  @GuardedBy("this") private @Nullable BatchPacer pacer;
 
-  @GuardedBy("this")
-  private boolean isSendScheduled;
+  @GuardedBy("this") private boolean isSendScheduled;
 
-  @GuardedBy("this")
-  private long clockSampleNanos;
+  @GuardedBy("this") private long clockSampleNanos;
 
   private FeedStream(
       ServerList servers, FeederId feeder, FeedOptions options, AckListener listener) {
@@ -332,16 +318,14 @@ public final class FeedStream implements AutoCloseable {
     timer.close();
   }
 
-  @GuardedBy("this")
-  private boolean hasCapacity(int size) {
+  @GuardedBy("this") private boolean hasCapacity(int size) {
     FeedOutbox buffer = outbox();
     return buffer.isEmpty()
         || (buffer.itemCount() < options.windowItems()
             && buffer.bytes() + size <= options.windowBytes());
   }
 
-  @GuardedBy("this")
-  private FeedOutbox outbox() {
+  @GuardedBy("this") private FeedOutbox outbox() {
     if (outbox == null) {
       throw new IllegalStateException("the feed stream was never opened");
     }
@@ -374,8 +358,7 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void sendPending() {
+  @GuardedBy("this") private void sendPending() {
     FeedCall current = call;
     // The transport is ready before the server has opened the session.
     if (current == null || !current.isOpened() || failure != null || closed) {
@@ -412,8 +395,7 @@ public final class FeedStream implements AutoCloseable {
   }
 
   // If it returns true, the timer sends the held items.
-  @GuardedBy("this")
-  private boolean isPacing() {
+  @GuardedBy("this") private boolean isPacing() {
     long holdNanos =
         pacer == null || outbox().isEmpty()
             ? 0
@@ -482,18 +464,15 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private boolean isResolving(FeedCall from) {
+  @GuardedBy("this") private boolean isResolving(FeedCall from) {
     return !from.isOpened() && servers.isResolving(from.server());
   }
 
-  @GuardedBy("this")
-  private boolean isAwaiting(FeedCall from) {
+  @GuardedBy("this") private boolean isAwaiting(FeedCall from) {
     return !from.isOpened() || outbox().hasSent();
   }
 
-  @GuardedBy("this")
-  private void fail(ApiException reason) {
+  @GuardedBy("this") private void fail(ApiException reason) {
     failure = reason;
     if (call != null) {
       call.cancel(String.valueOf(reason.getMessage()));
@@ -502,8 +481,7 @@ public final class FeedStream implements AutoCloseable {
     scheduler.signalAll(this);
   }
 
-  @GuardedBy("this")
-  private void onCallFailed(FeedCall failedCall, Status status) {
+  @GuardedBy("this") private void onCallFailed(FeedCall failedCall, Status status) {
     String text =
         failedCall.server().address() + ": " + servers.describe(failedCall.server(), status);
     boolean wasAwaiting = isAwaiting(failedCall);
@@ -548,8 +526,7 @@ public final class FeedStream implements AutoCloseable {
             "feed-connect", Duration.ofMillis(retryPolicy.backoffMillis()), this::connect);
   }
 
-  @GuardedBy("this")
-  private void onSessionOpened(FeedCall from, Opened response) {
+  @GuardedBy("this") private void onSessionOpened(FeedCall from, Opened response) {
     if (outbox == null) {
       outbox = new FeedOutbox(response, scheduler::nanoTime);
       deliveredThrough = response.getLastSequence();
@@ -571,8 +548,7 @@ public final class FeedStream implements AutoCloseable {
 
   // Releases an acknowledged batch. Returns null and fails the stream if the acknowledgement
   // matches no batch.
-  @GuardedBy("this")
-  private @Nullable Committed onAck(FeedCall from, Ack ack) {
+  @GuardedBy("this") private @Nullable Committed onAck(FeedCall from, Ack ack) {
     if (pacer != null) {
       pacer.recordAck(outbox().itemCount(), scheduler.nanoTime());
     }

@@ -43,27 +43,20 @@ public final class FeederNameGuard {
   private final LongSupplier random;
   private final long host;
 
-  @GuardedBy("this")
-  private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
+  @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
-  @GuardedBy("this")
-  private NameState state = NameState.STARTING;
+  @GuardedBy("this") private NameState state = NameState.STARTING;
 
-  @GuardedBy("this")
-  private RivalObserver rival = new RivalObserver();
+  @GuardedBy("this") private RivalObserver rival = new RivalObserver();
 
-  @GuardedBy("this")
-  private long instance;
+  @GuardedBy("this") private long instance;
 
-  @GuardedBy("this")
-  private long waitStartNanos;
+  @GuardedBy("this") private long waitStartNanos;
 
-  @GuardedBy("this")
-  private boolean missesLeases;
+  @GuardedBy("this") private boolean missesLeases;
 
   // Set from a takeover by moved clients until the name is lost. The rival then stands by.
-  @GuardedBy("this")
-  private OptionalLong replacesInstance = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
@@ -133,8 +126,7 @@ public final class FeederNameGuard {
         new Claim(id, takesOver ? Optional.of(new Takeover(missingSince())) : Optional.empty()));
   }
 
-  @GuardedBy("this")
-  private Optional<Instant> missingSince() {
+  @GuardedBy("this") private Optional<Instant> missingSince() {
     if (!rival.isLongRunning() || rival.last().hasGuest()) {
       return Optional.empty();
     }
@@ -288,8 +280,7 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this")
-  private void onTakingOver(Event cause) {
+  @GuardedBy("this") private void onTakingOver(Event cause) {
     if (cause == Event.CLIENTS_MOVED) {
       replacesInstance = OptionalLong.of(rival.last().getInstance());
       LOG.warn(
@@ -301,8 +292,7 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this")
-  private String rivalAddress() {
+  @GuardedBy("this") private String rivalAddress() {
     return rival.last().getAddress().isEmpty() ? "an unknown address" : rival.last().getAddress();
   }
 

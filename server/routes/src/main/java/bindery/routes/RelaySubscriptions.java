@@ -47,24 +47,18 @@ final class RelaySubscriptions implements AutoCloseable {
   private final ScopeFilter filter;
   private final DelegationReceiver receiver;
 
-  @GuardedBy("this")
-  private final Map<Optional<QuerySubject>, Stream> streams = new HashMap<>();
+  @GuardedBy("this") private final Map<Optional<QuerySubject>, Stream> streams = new HashMap<>();
 
   // When each subscription was last refused.
-  @GuardedBy("this")
-  private final Map<Optional<QuerySubject>, Long> refusals = new HashMap<>();
+  @GuardedBy("this") private final Map<Optional<QuerySubject>, Long> refusals = new HashMap<>();
 
-  @GuardedBy("this")
-  private Set<QuerySubject> subjects = Set.of();
+  @GuardedBy("this") private Set<QuerySubject> subjects = Set.of();
 
-  @GuardedBy("this")
-  private boolean isShared;
+  @GuardedBy("this") private boolean isShared;
 
-  @GuardedBy("this")
-  private String lastError = "the subscription is not established yet";
+  @GuardedBy("this") private String lastError = "the subscription is not established yet";
 
-  @GuardedBy("this")
-  private boolean isClosed;
+  @GuardedBy("this") private boolean isClosed;
 
   /**
    * Creates an instance without subscriptions.
@@ -97,8 +91,7 @@ final class RelaySubscriptions implements AutoCloseable {
     closeIf(stream -> stream.subject.map(one -> shared || !wanted.contains(one)).orElse(!shared));
   }
 
-  @GuardedBy("this")
-  private void closeIf(Predicate<Stream> shouldClose) {
+  @GuardedBy("this") private void closeIf(Predicate<Stream> shouldClose) {
     for (Stream stream : List.copyOf(streams.values())) {
       if (shouldClose.test(stream)) {
         streams.remove(stream.subject);
@@ -107,13 +100,11 @@ final class RelaySubscriptions implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private Optional<QuerySubject> key(QuerySubject subject) {
+  @GuardedBy("this") private Optional<QuerySubject> key(QuerySubject subject) {
     return isShared ? ALL : Optional.of(subject);
   }
 
-  @GuardedBy("this")
-  private Set<QuerySubject> subjectsWhere(Predicate<@Nullable Stream> wanted) {
+  @GuardedBy("this") private Set<QuerySubject> subjectsWhere(Predicate<@Nullable Stream> wanted) {
     Set<QuerySubject> found = new LinkedHashSet<>();
     for (QuerySubject subject : subjects) {
       if (wanted.test(streams.get(key(subject)))) {
@@ -152,8 +143,7 @@ final class RelaySubscriptions implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private Stream open(Optional<QuerySubject> subject, long since) {
+  @GuardedBy("this") private Stream open(Optional<QuerySubject> subject, long since) {
     Stream stream = new Stream(subject, since);
     streams.put(subject, stream);
     new DaemonThreads("changes").newThread(stream::run).start();

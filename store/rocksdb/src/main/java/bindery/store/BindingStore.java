@@ -55,6 +55,9 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   /** The highest cluster level that this program supports, at which a new cluster starts. */
   public static final int LEVEL_SUPPORTED = Schema.LEVEL_SUPPORTED;
 
+  /** The lowest cluster level that this program runs. {@code store.migrate} converts lower ones. */
+  public static final int LEVEL_MIN = Schema.LEVEL_MIN;
+
   private static final Logger LOG = LoggerFactory.getLogger(BindingStore.class);
   private static final long CLOSE_SECONDS_MAX = 10;
 

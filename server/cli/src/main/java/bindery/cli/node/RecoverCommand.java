@@ -29,6 +29,8 @@ import picocli.CommandLine.Parameters;
           + " the stopped member's store and Raft log entries into the data directory of the new"
           + " cluster's first node. The DUID is kept, and every feeder must resync. Updates that"
           + " only lost members had are missing.",
+      "It also converts a whole cluster whose level is too old for this version. Stop all nodes"
+          + " first, and list the other members in --lost.",
       SnapshotRestoreCommand.REPAIR_HELP,
       "Fails if a node is using DATA, another member responds on its Raft address, or the cluster"
           + " can still elect a leader (use bindery member replace instead). DATA is not modified."

@@ -60,6 +60,11 @@ public record DirectoryMarker(
     return UUID.nameUUIDFromBytes(("bindery:" + cluster).getBytes(StandardCharsets.UTF_8));
   }
 
+  /** Returns true if a restore or a recovery has created the directory, and it has not run yet. */
+  public boolean isRestored() {
+    return state == State.NEW && checkpoint >= 0;
+  }
+
   public DirectoryMarker withState(State next) {
     return new DirectoryMarker(cluster, node, group, directoryId, next, checkpoint);
   }

@@ -66,6 +66,11 @@ public final class RaftLogFiles {
     return new RaftLogFiles(directory, segments);
   }
 
+  /** Returns a log without entries, as for the store of a snapshot. */
+  static RaftLogFiles none() {
+    return new RaftLogFiles(Path.of(""), List.of());
+  }
+
   private static long size(Path file) throws IOException {
     try {
       return Files.size(file);

@@ -102,9 +102,10 @@ class DataDirectoryTest {
   }
 
   @Test
-  void open_leftoverTemporaryFiles_areDeleted(@TempDir Path tmp) throws Exception {
+  void beginRun_leftoverTemporaryFiles_areDeleted(@TempDir Path tmp) throws Exception {
     Files.createDirectories(tmp.resolve("tmp").resolve("lent-1").resolve("rows"));
     try (DataDirectory directory = DataDirectory.open(tmp, CLUSTER, "n1")) {
+      directory.beginRun();
       assertThat(DurableFiles.isEmpty(directory.tmp())).isTrue();
     }
   }
@@ -129,6 +130,7 @@ class DataDirectoryTest {
 
     public static void main(String[] arguments) throws Exception {
       try (DataDirectory directory = DataDirectory.open(Path.of(arguments[0]), CLUSTER, "n1")) {
+        directory.beginRun();
         System.out.println("held by " + directory.marker().node());
         System.in.read();
       }

@@ -1,10 +1,10 @@
 package bindery.raft.storage;
 
+import static bindery.raft.DirectoryFiles.contents;
+import static bindery.raft.DirectoryFiles.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
-import bindery.base.DurableFiles;
 import bindery.model.HostPort;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
@@ -19,7 +19,6 @@ import bindery.store.row.HistoryKeys;
 import bindery.store.tool.ClosedStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -51,19 +49,6 @@ class QuorumLossRecoveryTest {
     long last = TestCluster.propose(cluster.get("n1"), TestCluster.link("after")).getRevision();
     cluster.awaitApplied(last);
     return cluster;
-  }
-
-  /** Returns the size and modification time of every file in a directory. */
-  private static Map<String, String> contents(Path directory) throws IOException {
-    Map<String, String> all = new TreeMap<>();
-    try (Stream<Path> walk = Files.walk(directory)) {
-      for (Path path : walk.toList()) {
-        all.put(
-            directory.relativize(path).toString(),
-            Files.size(path) + " " + Files.getLastModifiedTime(path));
-      }
-    }
-    return all;
   }
 
   private static String identity(Replica replica) {
@@ -120,24 +105,6 @@ class QuorumLossRecoveryTest {
             identity.listen(),
             identity.members(),
             identity.isJoining()));
-  }
-
-  // The node is running, so files can vanish during the copy; then it starts over.
-  private static void copy(Path from, Path to) {
-    await()
-        .atMost(TestCluster.TIMEOUT)
-        .ignoreExceptionsMatching(
-            e -> e instanceof IOException || e instanceof UncheckedIOException)
-        .until(
-            () -> {
-              DurableFiles.delete(to);
-              try (Stream<Path> walk = Files.walk(from)) {
-                for (Path path : walk.toList()) {
-                  Files.copy(path, to.resolve(from.relativize(path).toString()));
-                }
-              }
-              return true;
-            });
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +48,11 @@ public final class OfflineStoreCopier {
    * @throws StoreException if no database is marked as current
    */
   public static void copy(Path store, Path target) throws IOException {
+    copy(store, target, bytes -> {});
+  }
+
+  /** Like {@link #copy(Path, Path)}, and reports the bytes copied so far after each file. */
+  public static void copy(Path store, Path target, LongConsumer onProgress) throws IOException {
     Path databasePath =
         StoreDirectory.currentDatabase(store)
             .orElseThrow(() -> new IOException("there is no store in " + store));
@@ -59,10 +65,13 @@ public final class OfflineStoreCopier {
       StoreDirectory.createPrivate(target);
       Path copy = StoreDirectory.firstDatabase(target);
       StoreDirectory.createPrivate(copy);
+      long copiedBytes = 0;
       for (Path file : listFiles(databasePath)) {
         Path to = copy.resolve(file.getFileName().toString());
         Files.copy(file, to);
         DurableFiles.sync(to);
+        copiedBytes += Files.size(to);
+        onProgress.accept(copiedBytes);
       }
       DurableFiles.sync(copy);
       StoreDirectory.setCurrent(target, copy);

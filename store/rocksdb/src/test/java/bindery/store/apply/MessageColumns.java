@@ -7,12 +7,14 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
 
 /**
  * Stores serialized protobuf messages with one column for each field, and restores them byte for
@@ -139,6 +141,13 @@ final class MessageColumns {
       CodedInputStream in = CodedInputStream.newInstance(bytes);
       while (!in.isAtEnd()) {
         columns.put(in.readString(), in.readBytes().newCodedInput());
+      }
+    }
+
+    /** Reads a compressed recording from the resources of this package. */
+    static Reader of(String recording) throws IOException {
+      try (InputStream in = new GZIPInputStream(Reader.class.getResourceAsStream(recording))) {
+        return new Reader(in.readAllBytes());
       }
     }
 

@@ -8,14 +8,12 @@ import bindery.store.BindingStore;
 import bindery.store.apply.LogDigester.Digests;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
 /**
@@ -46,10 +44,7 @@ record RecordedLog(
 
   /** Passes the first logs of a recording to the visitor. Fails if it has fewer. */
   static void forEach(String recording, int count, Visitor visitor) throws IOException {
-    MessageColumns.Reader columns;
-    try (InputStream in = new GZIPInputStream(RecordedLog.class.getResourceAsStream(recording))) {
-      columns = new MessageColumns.Reader(in.readAllBytes());
-    }
+    MessageColumns.Reader columns = MessageColumns.Reader.of(recording);
     for (int seed = 0; seed < count; seed++) {
       visitor.visit(read(seed, columns));
     }

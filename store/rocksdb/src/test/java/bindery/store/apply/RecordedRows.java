@@ -9,11 +9,9 @@ import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.GZIPInputStream;
 
 /** Holds all rows of a small store, so that a test can compare them or start from them. */
 public record RecordedRows(List<Row> rows) {
@@ -47,7 +45,7 @@ public record RecordedRows(List<Row> rows) {
   }
 
   /** Creates a closed store with exactly these rows. */
-  void createStore(Path directory) {
+  public void createStore(Path directory) {
     try (BindingStore store = BindingStore.open(directory, ApplyFixture.SMALL);
         StoreView view = store.view()) {
       PinnedSnapshot pinned = view.pin();
@@ -65,22 +63,23 @@ public record RecordedRows(List<Row> rows) {
 
   /** Returns the first stores of a recording. Fails if it has fewer. */
   static List<RecordedRows> read(String recording, int count) throws IOException {
-    MessageColumns.Reader columns;
-    try (InputStream in = new GZIPInputStream(RecordedRows.class.getResourceAsStream(recording))) {
-      columns = new MessageColumns.Reader(in.readAllBytes());
-    }
+    MessageColumns.Reader columns = MessageColumns.Reader.of(recording);
     List<RecordedRows> stores = new ArrayList<>();
     while (stores.size() < count) {
-      List<Row> rows = new ArrayList<>();
-      for (ByteString name = columns.next(FAMILY_COLUMN);
-          !name.isEmpty();
-          name = columns.next(FAMILY_COLUMN)) {
-        ColumnFamily family = ColumnFamily.valueOf(name.toStringUtf8());
-        rows.add(new Row(family, columns.next(family + " key"), columns.next(family + " value")));
-      }
-      stores.add(new RecordedRows(rows));
+      stores.add(read(columns));
     }
     return stores;
+  }
+
+  static RecordedRows read(MessageColumns.Reader columns) throws IOException {
+    List<Row> rows = new ArrayList<>();
+    for (ByteString name = columns.next(FAMILY_COLUMN);
+        !name.isEmpty();
+        name = columns.next(FAMILY_COLUMN)) {
+      ColumnFamily family = ColumnFamily.valueOf(name.toStringUtf8());
+      rows.add(new Row(family, columns.next(family + " key"), columns.next(family + " value")));
+    }
+    return new RecordedRows(rows);
   }
 
   void writeTo(MessageColumns.Writer columns) throws IOException {

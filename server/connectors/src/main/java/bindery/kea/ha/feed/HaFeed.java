@@ -65,41 +65,30 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   private final Thread streamThread;
   private final BackgroundRunner timer;
 
-  @GuardedBy("this")
-  private @Nullable FeedStream stream;
+  @GuardedBy("this") private @Nullable FeedStream stream;
 
-  @GuardedBy("this")
-  private final Deque<PendingItems> pending = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> pending = new ArrayDeque<>();
 
   // Resync items whose acknowledgement was lost and that still need a probe.
-  @GuardedBy("this")
-  private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<PendingItems> awaitingProbe = new ArrayDeque<>();
 
   // Numbers the streams: a resync is aborted when its stream ends.
-  @GuardedBy("this")
-  private long generation;
+  @GuardedBy("this") private long generation;
 
   // The last stream that has ended because Kea has gone back; 0 if none.
-  @GuardedBy("this")
-  private long generationBeforeHold;
+  @GuardedBy("this") private long generationBeforeHold;
 
-  @GuardedBy("this")
-  private int syncItemsInFlight;
+  @GuardedBy("this") private int syncItemsInFlight;
 
-  @GuardedBy("this")
-  private boolean isLagging;
+  @GuardedBy("this") private boolean isLagging;
 
-  @GuardedBy("this")
-  private long laggingThrough;
+  @GuardedBy("this") private long laggingThrough;
 
-  @GuardedBy("this")
-  private long revision;
+  @GuardedBy("this") private long revision;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
-  @GuardedBy("this")
-  private boolean isStreamThreadRunning;
+  @GuardedBy("this") private boolean isStreamThreadRunning;
 
   /**
    * Creates the feed without starting it.
@@ -185,22 +174,19 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     limited.complete(DeliveryResult.of(DeliveryResult.State.LATE));
   }
 
-  @GuardedBy("this")
-  private void markUnacknowledged(Duration timeout) {
+  @GuardedBy("this") private void markUnacknowledged(Duration timeout) {
     markLagging(
         "the cluster did not acknowledge a lease update within " + timeout.toMillis() + " ms");
   }
 
-  @GuardedBy("this")
-  private void markLagging(String reason) {
+  @GuardedBy("this") private void markLagging(String reason) {
     // Nothing would end the lag if the acknowledgement has just arrived.
     isLagging = stream == null || !pending.isEmpty();
     laggingThrough = stream == null ? 0 : stream.nextSequence() - 1;
     gaps.open(reason, scheduler.instant().minusMillis(queueAgeMillis()));
   }
 
-  @GuardedBy("this")
-  private long queueAgeMillis() {
+  @GuardedBy("this") private long queueAgeMillis() {
     return stream == null ? 0 : stream.oldestAgeMillis();
   }
 
@@ -210,8 +196,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // Returns null unless all items were queued.
-  @GuardedBy("this")
-  private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
+  @GuardedBy("this") private @Nullable PendingItems offer(List<Item> items, boolean isSyncItem) {
     FeedStream current = stream;
     if (current == null) {
       return null;
@@ -305,8 +290,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
   }
 
   // The probe's result completes the original item; together they count as one resync item.
-  @GuardedBy("this")
-  private void sendProbes() {
+  @GuardedBy("this") private void sendProbes() {
     while (!awaitingProbe.isEmpty()) {
       PendingItems original = awaitingProbe.element();
       PendingItems probe = offer(List.of(original.probe().orElseThrow()), true);
@@ -318,8 +302,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private void checkGeneration(long syncGeneration) throws SyncAbortedException {
+  @GuardedBy("this") private void checkGeneration(long syncGeneration) throws SyncAbortedException {
     if (closed || generation != syncGeneration || stream == null) {
       throw new SyncAbortedException(
           "the feed stream to the cluster was closed during the reconciliation",
@@ -549,8 +532,7 @@ public final class HaFeed implements ClusterFeed, AutoCloseable {
     timer.close();
   }
 
-  @GuardedBy("this")
-  private void awaitStreamThread() throws InterruptedException {
+  @GuardedBy("this") private void awaitStreamThread() throws InterruptedException {
     long deadline = scheduler.nanoTime() + CLOSE_TIMEOUT.toNanos() / 2;
     long leftMillis = CLOSE_TIMEOUT.toMillis() / 2;
     while (isStreamThreadRunning && leftMillis > 0) {
