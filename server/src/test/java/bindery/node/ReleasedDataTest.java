@@ -3,14 +3,11 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.TestThreads;
-import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
 import bindery.base.Scheduler;
-import bindery.feeder.FeedOptions;
-import bindery.feeder.FeedStream;
 import bindery.feeder.FeederEnvironment;
-import bindery.feeder.FeederId;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.KeaTailerFactory;
@@ -18,21 +15,24 @@ import bindery.kea.config.KeaConfigMonitor;
 import bindery.model.HostPort;
 import bindery.released.AnswerTimeNormalizer;
 import bindery.released.CommandOutput;
+import bindery.released.HistoryComparison;
 import bindery.released.JsonKeyFilter;
+import bindery.released.NodeContent;
+import bindery.released.NodeContentReader;
+import bindery.released.PackagedNode;
 import bindery.released.PositionFileRelocator;
 import bindery.released.Released;
 import bindery.store.BindingStore;
-import bindery.v1.Alive;
-import bindery.v1.Item;
+import bindery.store.row.Schema;
+import bindery.v1.FoundLease;
+import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.SourceStatus;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.BufferedReader;
+import com.google.protobuf.TextFormat;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -40,50 +40,310 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.zip.GZIPInputStream;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
-import org.awaitility.core.ThrowingRunnable;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Checks that this version opens the data, snapshots and tailer positions written by released
- * versions.
+ * Checks that this version opens the data directories, backups and tailer positions of every
+ * release, and has the content of their references. See the README of the recordings.
+ *
+ * <p>The nodes run in this JVM. If the system property {@code released.program} names an unpacked
+ * package, that program runs the nodes and the snapshot commands instead.
  */
 final class ReleasedDataTest {
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
+  private static final Optional<Path> PROGRAM =
+      Optional.ofNullable(System.getProperty("released.program")).map(Path::of);
 
   /** The rows that Kea appended while the tailer was stopped. */
   private static final int APPENDED = 20;
 
+  private static final int FIRST_LEVEL_WITH_TIMELINE = 6;
+  private static final int DIFFERENCES_SHOWN = 5;
+
   @TempDir private Path directory = Path.of("");
 
+  private record RunningNode(String api, String leasequery, Runnable stop)
+      implements AutoCloseable {
+    @Override
+    public void close() {
+      stop.run();
+    }
+  }
+
+  /** Returns the releases whose data is converted when it is opened. */
+  static List<Released> converted() throws IOException {
+    return Released.all().stream().filter(each -> each.level() < Schema.LEVEL_MIN).toList();
+  }
+
+  /** Returns the releases whose level this version runs. */
+  static List<Released> unconverted() throws IOException {
+    return Released.all().stream().filter(each -> each.level() >= Schema.LEVEL_MIN).toList();
+  }
+
+  @Test
+  void recordings_coverEveryLevel() throws IOException {
+    assertThat(Released.all().stream().map(Released::level).distinct())
+        .contains(IntStream.rangeClosed(1, Schema.LEVEL_MIN).boxed().toArray(Integer[]::new));
+  }
+
+  @ParameterizedTest
+  @MethodSource("bindery.released.Released#all")
+  void backup_isRestored_andEqualsTheReference(Released released) throws Exception {
+    String snapshot = released.file("snapshot").toString();
+    List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
+    assertThat(runProgram("snapshot", "verify", snapshot).out().lines()).containsAll(recorded);
+
+    String data = directory.resolve("data").toString();
+    CommandOutput restored =
+        runProgram("snapshot", "restore", snapshot, "--data", data, "--node", "n1");
+    assertThat(restored.out().lines()).containsAll(recorded);
+    NodeContent reference = NodeContent.load(released.file("snapshot.reference.gz"));
+    try (RunningNode node = startNode()) {
+      NodeContent actual = read(node, released, reference);
+      if (released.level() >= FIRST_LEVEL_WITH_TIMELINE) {
+        assertEqualContent(actual, reference);
+      } else {
+        // The records begin with the upgrade, whose time decides why the later time is unknown.
+        assertEqualContentUpToBackup(actual, reference, released);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("unconverted")
+  void killedNode_ofASupportedLevel_hasItsHashAndEqualsTheReference(Released released)
+      throws Exception {
+    unpackKilledNode(released);
+    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+
+    try (RunningNode node = startNode()) {
+      ObjectNode expected = hashFields(Files.readString(released.file("hash.json")));
+      ObjectNode actual = hashFields(command("hash", "-o", "json", "--server", node.api()).out());
+      assertThat(JsonKeyFilter.retainKnownKeys(actual, expected)).isEqualTo(expected);
+      assertEqualContent(read(node, released, reference), reference);
+      assertRecordedAnswers(node, released);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("converted")
+  void stoppedNode_isConverted_andEqualsTheReference(Released released) throws Exception {
+    released.unpack("stopped.tar.gz", directory);
+    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+
+    try (RunningNode node = startNode()) {
+      assertEqualContent(read(node, released, reference), reference);
+      assertRecordedAnswers(node, released);
+    }
+    assertOldStoreIsKept(released);
+  }
+
+  @ParameterizedTest
+  @MethodSource("converted")
+  void killedNode_isConverted_andEqualsTheReferenceApartFromTheHistoryOfItsTail(Released released)
+      throws Exception {
+    unpackKilledNode(released);
+    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+
+    try (RunningNode node = startNode()) {
+      // The store was last flushed for the backup, so everything after that is the tail.
+      assertEqualContentUpToBackup(read(node, released, reference), reference, released);
+      assertRecordedAnswers(node, released);
+    }
+    assertOldStoreIsKept(released);
+  }
+
+  @ParameterizedTest
+  @MethodSource("bindery.released.Released#all")
+  void tailer_withoutAConvertedTail_resumesWithoutAResync(Released released) throws Exception {
+    released.unpack(converted().contains(released) ? "stopped.tar.gz" : "data.tar.gz", directory);
+
+    List<String> messages = tailAppendedRows(released, "resuming from ");
+
+    int line = Files.readAllLines(directory.resolve("kea-leases6.csv")).size() - APPENDED;
+    assertThat(messages)
+        .anyMatch(message -> message.startsWith("resuming from line " + line + ","))
+        .last(InstanceOfAssertFactories.STRING)
+        .contains("rows " + APPENDED + ", accepted " + APPENDED + ",")
+        .endsWith("gaps 0, resyncs 0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("converted")
+  void tailer_afterAConvertedTail_runsOneCompleteResync(Released released) throws Exception {
+    unpackKilledNode(released);
+
+    List<String> messages = tailAppendedRows(released, "resynced: ");
+
+    assertThat(messages)
+        .noneMatch(message -> message.startsWith("resuming from"))
+        .last(InstanceOfAssertFactories.STRING)
+        .endsWith("resyncs 1");
+    assertThat(directory.resolve("position.aside"))
+        .as("a position that was unreadable")
+        .doesNotExist();
+  }
+
+  private void unpackKilledNode(Released released) throws Exception {
+    released.unpack("data.tar.gz", directory);
+    JsonNode recorded = MAPPER.readTree(Files.readString(released.file("hash.json")));
+    assertThat(BindingStore.readAppliedIndex(directory.resolve("data/store")).index())
+        .as("some data is only in the Raft log")
+        .isPositive()
+        .isLessThan(recorded.get("revision").longValue());
+  }
+
+  private void assertOldStoreIsKept(Released released) {
+    assertThat(directory.resolve("data/store-of-level-" + released.level())).isNotEmptyDirectory();
+  }
+
+  private RunningNode startNode() throws Exception {
+    if (PROGRAM.isPresent()) {
+      PackagedNode node = PackagedNode.start(PROGRAM.get(), directory, FreePorts::nextAddress);
+      return new RunningNode(node.apiAddress(), node.leasequeryAddress(), node::close);
+    }
+    SingleNodeCluster node = SingleNodeCluster.start(directory);
+    return new RunningNode(node.apiAddress(), node.leasequeryAddress(), node::close);
+  }
+
+  /** Runs a command that opens stored data, from the package if there is one. */
+  private CommandOutput runProgram(String... arguments) throws Exception {
+    return PROGRAM.isPresent()
+        ? requireSuccess(PackagedNode.run(PROGRAM.get(), directory, arguments), arguments)
+        : command(arguments);
+  }
+
   private CommandOutput command(String... arguments) {
-    CommandOutput output = CommandOutput.run(directory.resolve("state"), arguments);
+    return requireSuccess(CommandOutput.run(directory.resolve("state"), arguments), arguments);
+  }
+
+  private static CommandOutput requireSuccess(CommandOutput output, String... arguments) {
     assertThat(output.exit()).as("%s: %s", List.of(arguments), output.err()).isZero();
     return output;
   }
 
   /** Removes the fields that depend on where and when the hash was computed. */
-  private static ObjectNode content(String line) throws IOException {
+  private static ObjectNode hashFields(String line) throws IOException {
     return ((ObjectNode) MAPPER.readTree(line)).without(List.of("server", "revision"));
   }
 
-  private void assertContentHash(SingleNodeCluster node, String recorded) throws IOException {
-    ObjectNode expected = content(recorded);
-    ObjectNode actual = content(command("hash", "-o", "json", "--server", node.apiAddress()).out());
-    assertThat(JsonKeyFilter.retainKnownKeys(actual, expected)).isEqualTo(expected);
+  private static NodeContent read(RunningNode node, Released released, NodeContent reference)
+      throws Exception {
+    assertThat(reference.leases()).hasSizeGreaterThan(500);
+    assertThat(reference.histories()).hasSizeGreaterThan(500);
+    try (NodeContentReader reader = new NodeContentReader(node.api())) {
+      return reader.read(released.endTime(), reference.historyByAddress().keySet());
+    }
   }
 
-  private List<JsonNode> runQuery(SingleNodeCluster node, String query) {
+  private static void assertEqualContent(NodeContent actual, NodeContent reference) {
+    SoftAssertions.assertSoftly(
+        softly -> {
+          assertEqualLines(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
+          assertEqualLines(
+              softly,
+              historyLines(actual, address -> true, UnaryOperator.identity()),
+              historyLines(reference, address -> true, UnaryOperator.identity()));
+        });
+  }
+
+  /**
+   * Like {@link #assertEqualContent}, but the history of leases and times that the release's backup
+   * lacks must only not contradict the reference.
+   */
+  private static void assertEqualContentUpToBackup(
+      NodeContent actual, NodeContent reference, Released released) throws IOException {
+    NodeContent backup = NodeContent.load(released.file("snapshot.reference.gz"));
+    Predicate<String> isInBackup = backup.historyByAddress()::containsKey;
+    long lastItemMillis =
+        backup.sources().stream().mapToLong(SourceStatus::getLastItemMillis).max().orElseThrow();
+    long lastWholeSecond = TimeUnit.MILLISECONDS.toSeconds(lastItemMillis) - 1;
+    UnaryOperator<LeaseHistoryResponse> upToBackup =
+        history -> HistoryComparison.withIntervalsUntil(history, lastWholeSecond);
+    SoftAssertions.assertSoftly(
+        softly -> {
+          assertEqualLines(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
+          assertEqualLines(
+              softly,
+              historyLines(actual, isInBackup, upToBackup),
+              historyLines(reference, isInBackup, upToBackup));
+          softly
+              .assertThat(findContradictions(actual, reference).stream().limit(DIFFERENCES_SHOWN))
+              .isEmpty();
+        });
+  }
+
+  // A failure shows only the first lines that differ, and not hundreds of equal ones.
+  private static void assertEqualLines(
+      SoftAssertions softly, List<String> actual, List<String> reference) {
+    softly.assertThat(without(actual, reference)).as("not in the reference").isEmpty();
+    softly.assertThat(without(reference, actual)).as("only in the reference").isEmpty();
+    softly.assertThat(actual.size()).as("the number of lines").isEqualTo(reference.size());
+  }
+
+  private static List<String> without(List<String> lines, List<String> removed) {
+    return lines.stream()
+        .filter(Predicate.not(Set.copyOf(removed)::contains))
+        .limit(DIFFERENCES_SHOWN)
+        .toList();
+  }
+
+  private static List<String> historyLines(
+      NodeContent content, Predicate<String> addresses, UnaryOperator<LeaseHistoryResponse> part) {
+    return content.histories().stream()
+        .filter(history -> addresses.test(history.getAddress()))
+        .map(history -> TextFormat.shortDebugString(part.apply(history)))
+        .toList();
+  }
+
+  private static List<String> findContradictions(NodeContent actual, NodeContent reference) {
+    Map<String, LeaseHistoryResponse> expected = reference.historyByAddress();
+    List<String> found = new ArrayList<>();
+    for (LeaseHistoryResponse history : actual.histories()) {
+      // If the reference has no record of an address, its empty range makes every second unknown.
+      HistoryComparison.findContradiction(
+              history,
+              expected.getOrDefault(
+                  history.getAddress(), LeaseHistoryResponse.getDefaultInstance()))
+          .ifPresent(found::add);
+    }
+    return found;
+  }
+
+  /** Compares the leasequery answers. The sources must have reported their clocks. */
+  private void assertRecordedAnswers(RunningNode node, Released released) throws IOException {
+    ArrayNode answers = MAPPER.createArrayNode();
+    for (String query : Files.readAllLines(released.file("queries"))) {
+      answers.addAll(runQuery(node, query));
+    }
+    ArrayNode expected =
+        MAPPER
+            .createArrayNode()
+            .addAll(released.answers().stream().map(AnswerTimeNormalizer::normalize).toList());
+    assertThat(expected).hasSizeGreaterThan(500);
+    assertThat(JsonKeyFilter.retainKnownKeys(answers, expected))
+        .containsExactlyElementsOf(expected);
+  }
+
+  private List<JsonNode> runQuery(RunningNode node, String query) {
     List<String> arguments = new ArrayList<>(List.of("query"));
     arguments.addAll(List.of(query.split(" ")));
-    arguments.addAll(List.of("-o", "json", "--server", node.leasequeryAddress()));
+    arguments.addAll(List.of("-o", "json", "--server", node.leasequery()));
     return command(arguments.toArray(new String[0]))
         .out()
         .lines()
@@ -91,110 +351,55 @@ final class ReleasedDataTest {
         .toList();
   }
 
-  private static ArrayNode answers(Released released) throws IOException {
-    try (BufferedReader lines =
-        new BufferedReader(
-            new InputStreamReader(
-                new GZIPInputStream(Files.newInputStream(released.file("answers.json.gz"))),
-                StandardCharsets.UTF_8))) {
-      return MAPPER
-          .createArrayNode()
-          .addAll(lines.lines().map(AnswerTimeNormalizer::normalize).toList());
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
-  void data_ofAKilledNode_holdsAllThatWasAcknowledged(Released released) throws Exception {
-    released.unpack("data.tar.gz", directory);
-    String recorded = Files.readString(released.file("hash.json"));
-    assertThat(BindingStore.readAppliedIndex(directory.resolve("data").resolve("store")).index())
-        .as("some data is only in the Raft log")
-        .isPositive()
-        .isLessThan(MAPPER.readTree(recorded).get("revision").longValue());
-
-    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
-      assertContentHash(node, recorded);
-      reportClocks(node);
-      ArrayNode answers = MAPPER.createArrayNode();
-      for (String query : Files.readAllLines(released.file("queries"))) {
-        answers.addAll(runQuery(node, query));
-      }
-      ArrayNode expected = answers(released);
-      assertThat(expected).hasSizeGreaterThan(500);
-      assertThat(JsonKeyFilter.retainKnownKeys(answers, expected))
-          .containsExactlyElementsOf(expected);
-    }
-  }
-
-  /** Confirms the time since the recording, by which the lifetimes would otherwise be longer. */
-  private static void reportClocks(SingleNodeCluster node) throws Exception {
-    FeedOptions options = FeedOptions.DEFAULT.withSourceClock(System::currentTimeMillis);
-    try (ServerList api = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
-      for (SourceStatus source :
-          new AdminClient(api, Duration.ofMinutes(1)).status().getSourcesList()) {
-        FeederId feeder = new FeederId(source.getName(), "clock", 1);
-        try (FeedStream stream = FeedStream.open(api, feeder, options, acked -> {})) {
-          // The least delayed sample counts, so one slow commit changes no lifetime.
-          for (int sample = 0; sample < 3; sample++) {
-            var unused = stream.put(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());
-            stream.flush();
-          }
-        }
-      }
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
-  void snapshot_verifiesAndBootstrapsACluster(Released released) throws Exception {
-    String snapshot = released.file("snapshot").toString();
-    List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
-    assertThat(command("snapshot", "verify", snapshot).out().lines()).containsAll(recorded);
-
-    String data = directory.resolve("data").toString();
-    CommandOutput restored =
-        command("snapshot", "restore", snapshot, "--data", data, "--node", "n1");
-    assertThat(restored.out().lines()).containsAll(recorded);
-    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
-      JsonNode hash =
-          MAPPER.readTree(command("hash", "-o", "json", "--server", node.apiAddress()).out());
-      assertThat(recorded)
-          .contains("bindings " + hash.get("bindings"), "leases " + hash.get("leases"));
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
-  void tailer_resumesFromItsPosition_withoutAResync(Released released) throws Exception {
-    released.unpack("data.tar.gz", directory);
+  /**
+   * Runs the recorded tailer against the unpacked data until it has printed a message with this
+   * start, and its source has exactly the leases of the reference and of the appended rows.
+   *
+   * @return the tailer's messages
+   */
+  private List<String> tailAppendedRows(Released released, String awaited) throws Exception {
     released.unpack("follower.tar.gz", directory);
     Path leases = directory.resolve("kea-leases6.csv");
     Path position = directory.resolve("position");
     PositionFileRelocator.relocate(position, leases);
 
+    Map<String, String> expected =
+        clientsOfKea(NodeContent.load(released.file("data.reference.gz")).leases());
     List<String> rows = Files.readAllLines(leases);
-    List<String> appended = rows.subList(rows.size() - APPENDED, rows.size());
+    for (String row : rows.subList(rows.size() - APPENDED, rows.size())) {
+      String[] columns = row.split(",", 3);
+      expected.put(columns[0], columns[1].replace(":", ""));
+    }
 
-    try (SingleNodeCluster node = SingleNodeCluster.start(directory)) {
-      assertThat(tail(node, leases, position, () -> assertAnswered(node, appended)))
-          .anyMatch(line -> line.startsWith("resuming from line " + (rows.size() - APPENDED) + ","))
-          .last(InstanceOfAssertFactories.STRING)
-          .contains("rows " + APPENDED + ", accepted " + APPENDED + ",")
-          .endsWith("gaps 0, resyncs 0");
+    try (RunningNode node = startNode();
+        NodeContentReader reader = new NodeContentReader(node.api())) {
+      return tail(
+          node,
+          leases,
+          position,
+          messages -> {
+            assertThat(messages).anyMatch(message -> message.startsWith(awaited));
+            assertThat(reader.awaitJobs().getSourcesList())
+                .anyMatch(source -> source.getName().equals("kea") && source.getFed());
+            assertThat(clientsOfKea(reader.exportLeases())).isEqualTo(expected);
+          });
     }
   }
 
-  private void assertAnswered(SingleNodeCluster node, List<String> rows) {
-    for (String row : rows) {
-      String lease = row.substring(0, row.indexOf(','));
-      assertThat(runQuery(node, "address " + lease + " --base-time")).as(row).hasSize(1);
+  /** Returns the client of each lease of the source kea, by the lease's first address. */
+  private static Map<String, String> clientsOfKea(List<FoundLease> leases) {
+    Map<String, String> clients = new TreeMap<>();
+    for (FoundLease lease : leases) {
+      if (lease.getSourcesList().contains("kea")) {
+        clients.put(lease.getLease().replaceFirst("/.*", ""), lease.getHolder().getClient());
+      }
     }
+    return clients;
   }
 
   /** Tails the lease file until the assertion passes; returns the tailer's messages. */
   private static List<String> tail(
-      SingleNodeCluster node, Path leases, Path position, ThrowingRunnable until) throws Exception {
+      RunningNode node, Path leases, Path position, Consumer<List<String>> until) throws Exception {
     TailerOptions options =
         new TailerOptions(
             "kea",
@@ -204,7 +409,7 @@ final class ReleasedDataTest {
             Duration.ofMillis(20),
             Optional.of(position),
             Duration.ofSeconds(10));
-    List<HostPort> api = List.of(HostPort.parse(node.apiAddress()));
+    List<HostPort> api = List.of(HostPort.parse(node.api()));
     List<String> messages = new CopyOnWriteArrayList<>();
     try (ServerList servers = new ServerList(api);
         ServerList auxiliaryServers = new ServerList(api)) {
@@ -229,7 +434,7 @@ final class ReleasedDataTest {
                 }
               },
               TestThreads.NEW_THREAD);
-      await().untilAsserted(until);
+      await().untilAsserted(() -> until.accept(messages));
       tailer.stop();
       finished.get(1, TimeUnit.MINUTES);
     }
