@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.DurableFiles;
 import bindery.raft.DirectoryFiles;
+import bindery.raft.OldLevel;
+import bindery.raft.TestCluster;
 import bindery.released.CommandOutput;
 import bindery.released.Released;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests what {@code node --check} reports about the data of a single node of version 0.2.0. */
+/** Tests what {@code node --check} reports and {@code dev} report about old data. */
 class OldDataCheckTest {
   private static final String NOTE = "has level 5; this version converts it to level 11";
 
@@ -62,6 +64,26 @@ class OldDataCheckTest {
       assertThat(besideTheNode.exit()).isZero();
       assertThat(besideTheNode.err()).doesNotContain("level");
     }
+  }
+
+  @Test
+  void memberOfAnOldCluster_failsTheCheck_andDevNamesItsRemedy() throws Exception {
+    Path dev = directory.resolve("dev");
+    Path member = Files.createDirectories(dev.resolve("n1")).resolve("data");
+    try (TestCluster cluster = new TestCluster(directory.resolve("cluster"), 2).startAll()) {
+      cluster.awaitApplied(
+          TestCluster.propose(cluster.get("n1"), TestCluster.barrier()).getRevision());
+      cluster.stopAll();
+      OldLevel.setOnStopped(Files.move(cluster.dataDirectory("n1"), member));
+    }
+
+    CommandOutput check = run("node", "--check", "--data", member.toString());
+    CommandOutput started = run("dev", "--dir", dev.toString());
+
+    assertThat(check.exit()).isEqualTo(2);
+    assertThat(check.err()).contains("Error: ", "bindery upgrade finalize", "bindery recover");
+    assertThat(started.exit()).isEqualTo(1);
+    assertThat(started.err()).contains("level 5", "delete that directory");
   }
 
   @Test

@@ -22,6 +22,10 @@ record DevLayout(Path directory, int nodes, int basePort) {
     return directory.resolve(name(node));
   }
 
+  Path dataDirectory(int node) {
+    return nodeDirectory(node).resolve("data");
+  }
+
   Path configFile(int node) {
     return nodeDirectory(node).resolve("bindery.yaml");
   }
@@ -92,7 +96,7 @@ record DevLayout(Path directory, int nodes, int basePort) {
     """
         .formatted(
             name(node),
-            nodeDirectory(node).resolve("data"),
+            dataDirectory(node),
             members,
             raft(node),
             api(node),

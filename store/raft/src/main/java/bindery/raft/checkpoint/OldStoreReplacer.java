@@ -27,13 +27,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces a store of an old level before the node opens it. A cluster's only voter converts a copy
- * of its store. Any other member fetches the store of a peer that has a supported level, or refuses
- * to start: members that each converted their own store would get different rows.
+ * Replaces a store of an old level before the node opens it. A cluster's only member converts a
+ * copy of its store. Any other member fetches the store of a peer that has a supported level, or
+ * refuses to start: members that each converted their own store would get different rows.
  *
  * <pre>
  * DATA/converting/         the new store while it is built; deleted after a failure or a crash
  * DATA/converted/          the complete new store, until it is renamed to DATA/store
+ * DATA/conversion-end      the last log entry that the new store had
  * DATA/store-of-level-N/   the old store, until an operator deletes it
  * </pre>
  *
@@ -81,6 +82,7 @@ public final class OldStoreReplacer {
       setStoreAside(old.get().level());
     }
     if (Files.exists(converted)) {
+      StoreConversion.recordEnd(directory.path(), converted);
       DurableFiles.move(converted, directory.store());
       LOG.info("event=store_converted replaced the old store with one of a supported level");
     }
@@ -97,7 +99,7 @@ public final class OldStoreReplacer {
 
   private void createNewStore(OldData old) throws IOException {
     try {
-      if (old.isSoleVoter()) {
+      if (old.isSoleMember()) {
         convert(old);
       } else {
         fetch(old);
@@ -119,53 +121,50 @@ public final class OldStoreReplacer {
 
   private void fetch(OldData old) throws IOException {
     fetcher.useStoredMembers();
-    boolean hasOldPeer = false;
     List<String> failures = new ArrayList<>();
     for (String peer : peers.others()) {
       try {
-        if (supportsOnlyOldLevels(peer) || !fetchFrom(peer, old)) {
-          hasOldPeer = true;
-          failures.add(peer + " has an old level too");
-        } else {
-          return;
+        fetchFrom(peer, old);
+        return;
+      } catch (OldClusterException e) {
+        if (!old.isFinalized()) {
+          throw new OldClusterException(old.refusal());
         }
+        failures.add(e.getMessage());
       } catch (IOException e) {
         failures.add(e.getMessage());
       }
-    }
-    if (hasOldPeer && !old.isFinalized()) {
-      throw new OldClusterException(old.refusal());
     }
     throw new IOException(
         "no member provides a store of level %s or above (%s). If one has it, start that member first. Otherwise: %s"
             .formatted(BindingStore.LEVEL_MIN, String.join("; ", failures), old.refusal()));
   }
 
-  // A heartbeat does not show the cluster's level, but it can save the peer a checkpoint.
-  private boolean supportsOnlyOldLevels(String peer) throws IOException {
-    HelloRequest request = HelloRequest.newBuilder().setIdentity(admission.identity()).build();
-    try {
-      HelloReply reply =
-          peers.client(peer).orElseThrow().heartbeat(request, HEARTBEAT_TIMEOUT).join();
-      return reply.getProgress().getLevelSupported() < BindingStore.LEVEL_MIN;
-    } catch (CompletionException e) {
-      throw new IOException("cannot reach " + peer + ": " + NetworkErrors.describe(e), e);
-    }
-  }
-
-  /** Returns false if the peer's store is old too. */
-  private boolean fetchFrom(String peer, OldData old) throws IOException {
+  private void fetchFrom(String peer, OldData old) throws IOException {
+    checkVersion(peer);
     fetcher.deleteInterruptedDownloads();
     old.checkReplaceable();
     long minIndex = StartupRecovery.neededIndex(directory, old.log());
     AppliedIndex position = fetcher.fetchTo(converting, List.of(peer), minIndex, 0);
-    if (StoreMigration.readLevel(converting) < BindingStore.LEVEL_MIN) {
-      DurableFiles.delete(converting);
-      return false;
+    if (StoreMigration.readLevel(converting) == 0) {
+      throw new IOException(peer + " has no data yet");
     }
     // A store that is ahead of the log must always be explained by the marker.
     directory.updateMarker(marker -> marker.withCheckpoint(position.index()));
-    return true;
+  }
+
+  // A heartbeat does not show the cluster's level, but it can save the peer a checkpoint.
+  private void checkVersion(String peer) throws IOException {
+    HelloRequest request = HelloRequest.newBuilder().setIdentity(admission.identity()).build();
+    HelloReply reply;
+    try {
+      reply = peers.client(peer).orElseThrow().heartbeat(request, HEARTBEAT_TIMEOUT).join();
+    } catch (CompletionException e) {
+      throw new IOException("cannot reach " + peer + ": " + NetworkErrors.describe(e), e);
+    }
+    if (reply.getProgress().getLevelSupported() < BindingStore.LEVEL_MIN) {
+      throw new OldClusterException(peer + " runs a version that supports only old levels");
+    }
   }
 
   private void setStoreAside(long level) throws IOException {

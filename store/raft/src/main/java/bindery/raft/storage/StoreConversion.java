@@ -8,6 +8,7 @@ import bindery.store.rocks.StoreOptions;
 import bindery.store.tool.OfflineStoreCopier;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +25,10 @@ public final class StoreConversion {
   private static final Logger LOG = LoggerFactory.getLogger(StoreConversion.class);
   private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
+  // The last entry of a finished conversion. The log does not show it, because no entry raised the
+  // level, so a second conversion would take the later entries for old ones.
+  private static final String END_FILE = "conversion-end";
+
   private final RaftLogFiles log;
   private final SkippedEntries skipped;
   private final long logEnd;
@@ -31,10 +36,10 @@ public final class StoreConversion {
   private long lastIndex;
   private @Nullable RuntimeException failure;
 
-  private StoreConversion(RaftLogFiles log, SkippedEntries skipped, long level) throws IOException {
+  private StoreConversion(RaftLogFiles log, long logEnd, SkippedEntries skipped, long level) {
     this.log = log;
     this.skipped = skipped;
-    logEnd = log.last();
+    this.logEnd = logEnd;
     LOG.info(
         "event=conversion_started converting a copy of the store from level {} to level {}",
         level,
@@ -42,7 +47,7 @@ public final class StoreConversion {
   }
 
   /**
-   * Creates the converted store of a cluster's only voter. It only reads the data directory.
+   * Creates the converted store of a cluster's only member. It only reads the data directory.
    *
    * @param target must not exist; unusable after a failure
    * @throws IOException if the log lacks an entry, or the disk fails
@@ -58,8 +63,9 @@ public final class StoreConversion {
           "the store ends at entry %s, but the Raft log begins at entry %s; restore a backup"
               .formatted(flushed, log.first()));
     }
+    long end = Math.min(log.last(), readEnd(old.directory()));
     StoreConversion conversion =
-        new StoreConversion(log, SkippedEntries.read(old.directory()), old.level());
+        new StoreConversion(log, end, SkippedEntries.read(old.directory()), old.level());
     conversion.copy(store, target);
     Optional<String> damage = conversion.convert(target);
     // A torn write after the last entry also counts as damage, but was never acknowledged.
@@ -70,6 +76,19 @@ public final class StoreConversion {
     }
   }
 
+  /** Records that the entries after this store's last one belong to a supported level. */
+  public static void recordEnd(Path dataDirectory, Path convertedStore) throws IOException {
+    long end = BindingStore.readAppliedIndex(convertedStore).index();
+    ChecksummedTextFile.write(dataDirectory.resolve(END_FILE), end + "\n");
+  }
+
+  private static long readEnd(Path dataDirectory) throws IOException {
+    Path file = dataDirectory.resolve(END_FILE);
+    return Files.exists(file)
+        ? Long.parseLong(ChecksummedTextFile.read(file).strip())
+        : Long.MAX_VALUE;
+  }
+
   /**
    * Converts the copy that a restore or a recovery has made, if it is old. It applies as much of
    * the log as continues the store; the caller reports the rest.
@@ -77,7 +96,7 @@ public final class StoreConversion {
   static void convertIfOld(Path copy, RaftLogFiles log, SkippedEntries skipped) throws IOException {
     long level = OldData.levels(copy, log).getMin();
     if (StoreMigration.isOld(level)) {
-      var unused = new StoreConversion(log, skipped, level).convert(copy);
+      var unused = new StoreConversion(log, log.last(), skipped, level).convert(copy);
     }
   }
 
@@ -115,6 +134,9 @@ public final class StoreConversion {
   }
 
   private void apply(StoreMigration migration, LogEntryProto entry) {
+    if (entry.getIndex() > logEnd) {
+      return;
+    }
     try {
       if (entry.hasStateMachineLogEntry()) {
         migration.apply(

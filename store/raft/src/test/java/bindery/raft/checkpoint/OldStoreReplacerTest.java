@@ -8,8 +8,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.base.DurableFiles;
 import bindery.log.v1.Command;
 import bindery.log.v1.Link;
+import bindery.model.Member;
+import bindery.raft.OldLevel;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
+import bindery.raft.model.MemberChange;
 import bindery.raft.model.OldClusterException;
 import bindery.raft.storage.DiskReserve;
 import bindery.raft.storage.OldData;
@@ -18,12 +21,7 @@ import bindery.raft.storage.StoreConversion;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.migrate.StoreMigration;
-import bindery.store.rocks.PinnedSnapshot;
-import bindery.store.rocks.RocksDbHandle;
-import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.StoreOptions;
-import bindery.store.row.MetaKey;
-import bindery.store.tool.ClosedStore;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -39,25 +37,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * Tests the start of a node whose store has an old level. The stores only get that level's number;
- * {@code ReleasedDataTest} converts the real ones.
- */
+/** Tests the start of a node whose store has an old level. */
 class OldStoreReplacerTest {
-  private static final int OLD_LEVEL = 5;
   private static final String OLD_STORE = "store-of-level-5";
 
   private final Path directory;
 
   OldStoreReplacerTest(@TempDir Path directory) {
     this.directory = directory;
-  }
-
-  private static RocksDbHandle setOldLevel(RocksDbHandle database) {
-    RowBatch batch = database.newBatch();
-    batch.put(MetaKey.LEVEL, OLD_LEVEL);
-    database.write(batch);
-    return database;
   }
 
   /** Leaves n1 killed with an old store that has the link "flushed", and "logged" in its log. */
@@ -72,8 +59,7 @@ class OldStoreReplacerTest {
     cluster.stop("n1");
     DurableFiles.delete(data);
     Files.move(killed, data);
-    ClosedStore.edit(
-        data.resolve("store"), StoreOptions.DEFAULT, OldStoreReplacerTest::setOldLevel);
+    OldLevel.setOnStopped(data);
     return data;
   }
 
@@ -85,7 +71,7 @@ class OldStoreReplacerTest {
     try (StoreView view = n1.store().view()) {
       assertThat(view.level()).isEqualTo(BindingStore.LEVEL_MIN);
     }
-    assertThat(StoreMigration.readLevel(data.resolve(OLD_STORE))).isEqualTo(OLD_LEVEL);
+    assertThat(StoreMigration.readLevel(data.resolve(OLD_STORE))).isEqualTo(OldLevel.LEVEL);
     assertThat(data.resolve("converting")).doesNotExist();
     assertThat(data.resolve("converted")).doesNotExist();
     assertThat(cluster.failures()).isEmpty();
@@ -99,7 +85,7 @@ class OldStoreReplacerTest {
   }
 
   @Test
-  void soleVoter_convertsACopyAndKeepsTheOldStore() throws Exception {
+  void soleMember_convertsACopyAndKeepsTheOldStore() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path data = killWithOldStore(cluster);
       Map<String, String> oldStore = files(data.resolve("store"));
@@ -107,6 +93,51 @@ class OldStoreReplacerTest {
       assertConverted(cluster, data);
 
       assertThat(files(data.resolve(OLD_STORE))).isEqualTo(oldStore);
+    }
+  }
+
+  @Test
+  void soleMember_thatConvertsAgain_appliesLaterEntriesByTheNewRules() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
+      Path data = killWithOldStore(cluster);
+      Command.Builder batch = Command.newBuilder().setLevel(1); // the old level refused batches
+      batch
+          .getChangeLinksBuilder()
+          .addChangesBuilder()
+          .setPut(TestCluster.link("later").getPutLink());
+      TestCluster.propose(cluster.start("n1"), batch.build());
+      cluster.stop("n1");
+      DurableFiles.delete(data.resolve("store"));
+      Files.move(data.resolve(OLD_STORE), data.resolve("store"));
+
+      Replica n1 = cluster.start("n1");
+
+      TestCluster.propose(n1, TestCluster.barrier());
+      assertThat(TestCluster.links(n1)).containsOnly("flushed", "logged", "later");
+    }
+  }
+
+  @Test
+  void voter_withALearner_refusesAndCanBeRecovered() throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
+      Member learner = cluster.joiningMember("n2");
+      cluster.start("n2");
+      cluster
+          .get("n1")
+          .changeMembers(new MemberChange.Add(learner.name(), learner.address()))
+          .get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      cluster.stopAll();
+      Path data = cluster.dataDirectory("n1");
+      OldLevel.setOnStopped(data);
+
+      assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining("bindery recover");
+
+      Path recovered = directory.resolve("recovered");
+      var unused =
+          QuorumLossRecovery.recover(
+              data, Set.of("n2"), new QuorumLossRecovery.Target(recovered, Optional.empty(), "m1"));
+      assertThat(StoreMigration.readLevel(recovered.resolve("store")))
+          .isEqualTo(BindingStore.LEVEL_MIN);
     }
   }
 
@@ -119,7 +150,7 @@ class OldStoreReplacerTest {
 
   @ParameterizedTest
   @EnumSource
-  void soleVoter_afterACrash_finishesTheConversion(Crash crash) throws Exception {
+  void soleMember_afterACrash_finishesTheConversion(Crash crash) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path data = killWithOldStore(cluster);
       switch (crash) {
@@ -138,7 +169,7 @@ class OldStoreReplacerTest {
   }
 
   @Test
-  void soleVoter_withADamagedLog_changesNothing() throws Exception {
+  void soleMember_withADamagedLog_changesNothing() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Path data = killWithOldStore(cluster);
       damageLogEntry(data, "flushed");
@@ -175,7 +206,8 @@ class OldStoreReplacerTest {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
       Path data = killWithOldStore(cluster);
       cluster.stop("n3");
-      lowerLevelOfRunningStore(cluster.get("n2"));
+      // Without a quorum, the member applies no entry, and so does not notice its level.
+      OldLevel.setOnRunning(cluster.get("n2"));
       Map<String, String> before = files(data);
 
       assertThatThrownBy(() -> cluster.start("n1"))
@@ -183,18 +215,6 @@ class OldStoreReplacerTest {
           .hasMessageContainingAll("has level 5", "bindery upgrade finalize", "bindery recover");
 
       assertThat(files(data)).isEqualTo(before);
-    }
-  }
-
-  // Without a quorum, the member applies no entry, and so does not notice its level.
-  private static void lowerLevelOfRunningStore(Replica replica) {
-    try (StoreView view = replica.store().view()) {
-      PinnedSnapshot pinned = view.pin();
-      try {
-        setOldLevel(pinned.reader().database());
-      } finally {
-        pinned.release();
-      }
     }
   }
 
@@ -230,7 +250,7 @@ class OldStoreReplacerTest {
   }
 
   @Test
-  void checkStart_finalizeOnlyInTheLog_findsNoProblem() throws Exception {
+  void checkStart_finalizeOnlyInTheLog_onlyNotesIt() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
       Path data = killWithOldStore(cluster);
       assertThatThrownBy(() -> OldData.find(data).orElseThrow().checkStart())
@@ -246,8 +266,8 @@ class OldStoreReplacerTest {
 
       OldData old = OldData.find(data).orElseThrow();
 
-      assertThat(old.level()).isEqualTo(OLD_LEVEL);
-      assertThat(old.checkStart()).isEmpty();
+      assertThat(old.level()).isEqualTo(OldLevel.LEVEL);
+      assertThat(old.checkStart().orElseThrow()).startsWith("the cluster is finalized");
     }
   }
 
