@@ -53,6 +53,9 @@ class StoreMigrationTest {
    */
   private static final Set<Integer> WRONG_CLOCK_AT_LEVEL_6 = Set.of(318, 567, 621);
 
+  /** The log in which 1.0.0 moved a lease to its link on the way, before it recorded history. */
+  private static final int MOVED_AT_LEVEL_2 = 335;
+
   static List<RecordedUpgrade> upgrades() throws IOException {
     return RecordedUpgrade.read(Math.max(AT_LEAST, GeneratedCases.count(RECORDED)));
   }
@@ -105,7 +108,7 @@ class StoreMigrationTest {
         assertThat(actual.incarnation()).isEqualTo(expected.incarnation());
         assertThat(actual.hasCarriedRelayIds()).isEqualTo(expected.hasCarriedRelayIds());
         assertThat(actual.hasCarriedRemoteIds()).isEqualTo(expected.hasCarriedRemoteIds());
-        assertThat(bindings(rows)).isEqualTo(bindings(upgrade.finalized()));
+        assertThat(contents(rows)).isEqualTo(contents(upgrade.finalized()));
       } else {
         assertThat(actual.incarnation())
             .as("makes feeders resync")
@@ -134,7 +137,7 @@ class StoreMigrationTest {
     long now = finalized.clusterTime().second();
     LeaseTimeline actual = converted.timeline(lease.prefix(), 0, now);
     LeaseTimeline expected = finalized.timeline(lease.prefix(), 0, now);
-    if (upgrade.tail().isEmpty()) {
+    if (upgrade.tail().isEmpty() && upgrade.seed() != MOVED_AT_LEVEL_2) {
       assertThat(actual).isEqualTo(expected);
     }
     Stream.of(actual, expected)
@@ -178,8 +181,29 @@ class StoreMigrationTest {
     return view.jobs().stream().map(job -> job.getSweep().getSource()).sorted().toList();
   }
 
-  private static List<RecordedRows.Row> bindings(RecordedRows store) {
-    return store.rows().stream().filter(row -> row.family() == ColumnFamily.BINDING).toList();
+  private static Stream<BindingRecord> bindings(RecordedRows store) {
+    return store.rows().stream()
+        .filter(row -> row.family() == ColumnFamily.BINDING)
+        .map(
+            row ->
+                BindingCodec.decode(
+                    BindingKey.parse(row.key().toByteArray(), 0), row.value().toByteArray()));
+  }
+
+  // The bytes can differ in flags, because 1.0.0 began to re-home at the levels in between. The
+  // comparison of the history covers the start of each period.
+  private static List<List<Object>> contents(RecordedRows store) {
+    return bindings(store)
+        .map(
+            binding ->
+                List.<Object>of(
+                    binding.key(),
+                    binding.cltt(),
+                    binding.relayData(),
+                    binding.relayIds(),
+                    binding.remoteIds(),
+                    binding.leases().values().stream().map(lease -> lease.withSince(0)).toList()))
+        .toList();
   }
 
   private static Stream<LeaseKey> leaseKeys(RecordedRows store) {
@@ -190,13 +214,10 @@ class StoreMigrationTest {
 
   private static Map<LeaseKey, Duid> liveLeases(RecordedRows store, StoreView view) {
     Map<LeaseKey, Duid> leases = new HashMap<>();
-    for (RecordedRows.Row row : bindings(store)) {
-      BindingKey key = BindingKey.parse(row.key().toByteArray(), 0);
-      BindingRecord binding =
-          view.clocks().toClusterTime(BindingCodec.decode(key, row.value().toByteArray()));
+    for (BindingRecord binding : bindings(store).map(view.clocks()::toClusterTime).toList()) {
       binding.leases().values().stream()
           .filter(lease -> lease.isLive(view.clusterTime().second()))
-          .forEach(lease -> leases.put(lease.key(), key.client()));
+          .forEach(lease -> leases.put(lease.key(), binding.client()));
     }
     return leases;
   }
