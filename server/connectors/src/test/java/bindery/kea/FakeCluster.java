@@ -57,55 +57,39 @@ import java.util.function.Function;
  * resyncs. Tests can delay acknowledgements, simulate a restore or fence the feeder.
  */
 public final class FakeCluster implements AutoCloseable {
-  @GuardedBy("this")
-  private long highestLagMillis = -1;
+  @GuardedBy("this") private long highestLagMillis = -1;
 
-  @GuardedBy("this")
-  private final FakeLeaseStore leases = new FakeLeaseStore();
+  @GuardedBy("this") private final FakeLeaseStore leases = new FakeLeaseStore();
 
-  @GuardedBy("this")
-  private final List<Item> items = new ArrayList<>();
+  @GuardedBy("this") private final List<Item> items = new ArrayList<>();
 
-  @GuardedBy("this")
-  private final List<Open> opens = new ArrayList<>();
+  @GuardedBy("this") private final List<Open> opens = new ArrayList<>();
 
-  @GuardedBy("this")
-  private final List<Integer> syncPermilles = new ArrayList<>();
+  @GuardedBy("this") private final List<Integer> syncPermilles = new ArrayList<>();
 
-  @GuardedBy("this")
-  private final Map<String, Link> links = new TreeMap<>();
+  @GuardedBy("this") private final Map<String, Link> links = new TreeMap<>();
 
-  @GuardedBy("this")
-  private boolean mayDelete = true;
+  @GuardedBy("this") private boolean mayDelete = true;
 
-  @GuardedBy("this")
-  private Function<Link, Optional<String>> linkValidator = link -> Optional.empty();
+  @GuardedBy("this") private Function<Link, Optional<String>> linkValidator = link -> Optional.empty();
 
-  @GuardedBy("this")
-  private final Deque<Runnable> acks = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Runnable> acks = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private final List<StreamObserver<FeedResponse>> streams = new ArrayList<>();
+  @GuardedBy("this") private final List<StreamObserver<FeedResponse>> streams = new ArrayList<>();
 
-  @GuardedBy("this")
-  private boolean areAcksPaused;
+  @GuardedBy("this") private boolean areAcksPaused;
 
-  @GuardedBy("this")
-  private boolean isLosingRejection;
+  @GuardedBy("this") private boolean isLosingRejection;
 
   private volatile boolean isOverLimit;
 
-  @GuardedBy("this")
-  private long epoch;
+  @GuardedBy("this") private long epoch;
 
-  @GuardedBy("this")
-  private long lastSequence;
+  @GuardedBy("this") private long lastSequence;
 
-  @GuardedBy("this")
-  private long sourceClockMillis;
+  @GuardedBy("this") private long sourceClockMillis;
 
-  @GuardedBy("this")
-  private ByteString incarnation = ByteString.copyFromUtf8("the first of them");
+  @GuardedBy("this") private ByteString incarnation = ByteString.copyFromUtf8("the first of them");
 
   private final Server server;
   private final AtomicInteger refusedStreams = new AtomicInteger();
@@ -274,8 +258,7 @@ public final class FakeCluster implements AutoCloseable {
     lastSequence = 5;
   }
 
-  @GuardedBy("this")
-  private void closeStreams(Status status) {
+  @GuardedBy("this") private void closeStreams(Status status) {
     streams.forEach(stream -> stream.onError(status.asRuntimeException()));
     streams.clear();
     acks.clear();
@@ -368,8 +351,7 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
-  @GuardedBy("this")
-  private Outcome apply(Item item) {
+  @GuardedBy("this") private Outcome apply(Item item) {
     if (item.hasBeginSync()) {
       leases.beginSync();
     } else if (item.hasEndSync()) {
