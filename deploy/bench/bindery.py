@@ -192,6 +192,12 @@ class Cluster:
         self.log.close()
 
 
+def permit_new_cluster(data):
+    """Writes the file of `bindery node --init`. Version 1.0.0 and older lack that option, and ignore the file."""
+    os.makedirs(data, exist_ok=True)
+    open(os.path.join(data, "init"), "w").close()
+
+
 def is_ready(health_port):
     try:
         with urllib.request.urlopen(f"http://127.0.0.1:{health_port}/readyz", timeout=1):

@@ -2,6 +2,8 @@
 # First create the certificates in the directory of this file (see docs/reference/containers.md):
 #   bindery cert ca --cluster edge-north --dir tls
 #   for n in n1 n2 n3; do bindery cert node $n --address $n --dir tls; done
+# The new nodes wait until you create the cluster, once:
+#   for n in n1 n2 n3; do podman-compose exec -T $n bindery node --init; done
 x-node: &node
   image: bindery:@project.version@
   restart: on-failure

@@ -24,9 +24,8 @@
 # No default; an example:
 #members: { n1: "10.0.0.1:5471", n2: "10.0.0.2:5471", n3: "10.0.0.3:5471" }
 
-# With an empty data directory, waits to be added to a running cluster (bindery member add or
-# replace) instead of bootstrapping a new one. The members option must list that cluster's members
-# and this node.
+# Has no effect, and is accepted for older files. A node with an empty data directory always waits,
+# unless bindery node --init has prepared it for a new cluster.
 #join: false
 
 # Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who can reach

@@ -1,6 +1,7 @@
 # Runs three Bindery nodes with mutual TLS, each on a separate machine with its own volume.
 # First build the image and create the secret bindery-tls, with ca.crt, ca.crl and each pod's certificate
-# and key (see docs/reference/containers.md).
+# and key (see docs/reference/containers.md). The new pods wait until you run bindery node --init in each, once.
+# Do not run it from an init container: pods that have lost their volumes would create a second cluster.
 apiVersion: v1
 kind: Service
 metadata:

@@ -20,7 +20,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "node {{ $labels.instance }} is not ready to serve"
+          summary: "node {{ $labels.instance }} is not ready to serve\
+            {{ if printf `bindery_raft_waiting_to_join{instance=%q} == 1` $labels.instance | query }}; it has no data: \
+            mount its disk, add it with bindery member add, or create a new cluster with bindery node --init{{ end }}"
           runbook: docs/monitor.md#binderynotready
       # No node knows a leader.
       - alert: BinderyNoLeader
@@ -29,7 +31,9 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "the cluster has no leader; updates and linearizable queries fail"
+          summary: "the cluster has no leader; updates and linearizable queries fail\
+            {{ if printf `bindery_raft_waiting_to_join{job=%q} == 1` $labels.job | query }}; a node has no data: \
+            mount its disk, or create a new cluster with bindery node --init{{ end }}"
           runbook: docs/monitor.md#binderynoleader
       # Every node is down, or reports that the cluster is unavailable.
       - alert: BinderyClusterUnavailable

@@ -16,6 +16,27 @@ tests:
             exp_annotations:
               summary: "node a is not ready to serve"
               runbook: docs/monitor.md#binderynotready
+  - name: A node without data names both choices
+    interval: 1m
+    input_series:
+      - { series: 'bindery_ready{job="bindery", instance="a"}', values: '0x2' }
+      - { series: 'bindery_raft_has_leader{job="bindery", instance="a"}', values: '0x2' }
+      - { series: 'bindery_raft_waiting_to_join{job="bindery", instance="a"}', values: '1x2' }
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: BinderyNotReady
+        exp_alerts:
+          - exp_labels: { job: bindery, instance: a, severity: critical }
+            exp_annotations:
+              summary: "node a is not ready to serve; it has no data: mount its disk, add it with bindery member add, or create a new cluster with bindery node --init"
+              runbook: docs/monitor.md#binderynotready
+      - eval_time: 2m
+        alertname: BinderyNoLeader
+        exp_alerts:
+          - exp_labels: { job: bindery, severity: critical }
+            exp_annotations:
+              summary: "the cluster has no leader; updates and linearizable queries fail; a node has no data: mount its disk, or create a new cluster with bindery node --init"
+              runbook: docs/monitor.md#binderynoleader
   - name: BinderyClusterUnavailable
     interval: 1m
     input_series:

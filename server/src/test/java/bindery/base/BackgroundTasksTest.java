@@ -22,6 +22,7 @@ import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.node.Node;
 import bindery.node.config.ConfigSource;
+import bindery.raft.storage.BootstrapPermit;
 import bindery.tls.CapturedLog;
 import bindery.tls.TlsFiles;
 import bindery.wire.ActiveQuery;
@@ -196,6 +197,7 @@ final class BackgroundTasksTest {
     flags.put("leasequery.listen", leasequery);
     flags.put("leasequery.active", "any");
     flags.put("data", directory.resolve("data").toString());
+    BootstrapPermit.write(directory.resolve("data"));
     flags.put("raft.election-timeout", "300ms");
     flags.put("kea-ha.source", "kea1");
     flags.put("kea-ha.urls", kea.uri().toString());

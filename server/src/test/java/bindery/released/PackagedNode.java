@@ -1,5 +1,6 @@
 package bindery.released;
 
+import bindery.raft.storage.BootstrapPermit;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -57,6 +58,10 @@ public final class PackagedNode implements AutoCloseable {
    */
   public static PackagedNode start(Path program, Path directory, AddressSource addresses)
       throws IOException, InterruptedException {
+    Path data = directory.resolve("data");
+    if (Files.notExists(data)) {
+      BootstrapPermit.write(data); // version 1.0.0 and older ignore the file
+    }
     PackagedNode node = new PackagedNode(program, directory, addresses);
     long start = System.nanoTime();
     while (!node.isReady()) {

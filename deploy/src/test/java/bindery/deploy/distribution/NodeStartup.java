@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
+import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.process.RestartableProcess;
 import java.nio.file.Path;
@@ -36,6 +37,7 @@ final class NodeStartup {
       String javaOptions,
       LongConsumer check) {
     List<String> arguments = new ArrayList<>(List.of("node", "--data", directory + "/data"));
+    Node.permitBootstrap(directory.resolve("data"));
     int port = Ports.freeBase();
     for (String listener : List.of("leasequery", "api", "raft", "http")) {
       arguments.add("--" + listener + "-listen=127.0.0.1:" + ++port);

@@ -10,7 +10,6 @@ import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -19,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Starts nodes without their disks after a restore, a recovery, a rebuild and membership changes.
- * Each procedure begins and ends with the configuration that the manual asks for: all members and
- * {@code join: true} on every node. {@code deploy/fault} runs this test.
+ * No option protects the nodes. {@code deploy/fault} runs this test.
  */
 final class MissingDiskLong {
   private static final long MINUTES_MAX = 15;
@@ -68,18 +66,20 @@ final class MissingDiskLong {
 
     void restore() throws IOException {
       restoreFirstNode();
-      assertExits(first, "as its only member and without join");
+      assertExits(first, "as its only member");
       growFromFirstNode();
       startWithoutDisks(List.of(first));
 
-      // Earlier versions of the manual left this configuration on the first node.
+      // No member can refuse a node that lists only itself.
       first.stop();
       Path disk = first.dataDirectory();
       configureAlone(first).set("data", disk + "-outdated");
-      assertExits(first, "began a second cluster");
-      second.stop();
-      third.stop();
-      assertExits(first, "began a second cluster");
+      int logStart = first.log().length();
+      first
+          .start()
+          .awaitLog(log -> assertThat(log.substring(logStart)).contains("waiting_to_join"));
+      first.stop();
+      assertThat(first.log().substring(logStart)).doesNotContain("event=cluster-founded");
       first.set("data", disk);
       finish(cluster.nodes());
     }
@@ -115,7 +115,6 @@ final class MissingDiskLong {
       first.stop();
       first.start().awaitReady();
       first.stop();
-      assertExits(first.setMembers(List.of(first)), "for a single node, remove join");
       moveSingleNode();
     }
 
@@ -152,18 +151,14 @@ final class MissingDiskLong {
               () ->
                   assertThat(cluster.run("status").err())
                       .contains("this node has no data", second.name() + " has no data"));
-      rebuilt.forEach(Node::stop);
-      rebuilt.forEach(node -> node.set("join", false).start());
+      for (Node node : rebuilt) {
+        testbed.program().runSuccessfully("node", "--init", "--config=" + node.writeConfig());
+      }
       rebuilt.forEach(Node::awaitReady);
       feed();
-      listAllMembers(rebuilt);
-      for (Node node : rebuilt) {
-        Path state = node.dataDirectory().resolve("bootstrapped");
-        await().atMost(Cluster.TIMEOUT).until(() -> Files.readString(state).contains("in service"));
-      }
 
       third.start();
-      rebuilt.forEach(node -> node.process().awaitLog("event=other_cluster_running"));
+      third.process().awaitLog("event=member-folder-unknown");
       cluster.awaitBindings(2, LINK, LEASES);
       rebuilt.forEach(node -> node.process().requireAlive());
       finish(rebuilt);
@@ -252,11 +247,11 @@ final class MissingDiskLong {
     }
 
     private static Node configureAlone(Node node) {
-      return node.set("join", false).setMembers(List.of(node));
+      return node.setMembers(List.of(node));
     }
 
     private static void listAllMembers(List<Node> members) {
-      members.forEach(node -> node.set("join", true).setMembers(members).writeConfig());
+      members.forEach(node -> node.setMembers(members).writeConfig());
     }
   }
 }

@@ -93,7 +93,7 @@ final class HostChangesLong {
     Node survivor = cluster.node(3);
     cluster.nodes().forEach(Node::stop);
     unmounted.forEach(node -> node.set("data", node.dataDirectory() + "-empty").start());
-    unmounted.forEach(Node::awaitReady);
+    unmounted.forEach(node -> node.process().awaitLog("event=waiting_to_join"));
     survivor.start();
     awaitProblem(survivor, "member-directory", "mount its disk");
     for (int i = 0; i < unmounted.size(); i++) {
@@ -162,7 +162,7 @@ final class HostChangesLong {
   }
 
   private static void startJoining(Node node, String name, List<Node> members) {
-    node.set("node", name).set("data", node.dataDirectory() + "-new").set("join", true);
+    node.set("node", name).set("data", node.dataDirectory() + "-new");
     node.setMembers(members).start().awaitListening();
   }
 

@@ -105,7 +105,7 @@ final class MemberReplacementIT {
             "--server",
             cluster.node(1).apiAddress());
     assertThat(early.exitCode()).isEqualTo(5);
-    assertThat(early.err()).contains("n4 does not respond").contains("join: true");
+    assertThat(early.err()).contains("n4 does not respond").contains("an empty data directory");
 
     cluster.node(4).start();
     cluster.node(4).awaitListening();

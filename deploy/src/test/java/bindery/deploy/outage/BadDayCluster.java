@@ -189,7 +189,6 @@ final class BadDayCluster {
       Node node = cluster.node(number);
       node.set("node", "m" + number)
           .set("data", node.dataDirectory() + "-restored")
-          .set("join", number > 1)
           .setMembers(nodes.subList(0, number));
       start(node);
     }
@@ -199,7 +198,7 @@ final class BadDayCluster {
       node.awaitReady();
       run("member", "promote", node.name(), "--server", first.apiAddress());
     }
-    nodes.forEach(node -> node.set("join", true).setMembers(nodes));
+    nodes.forEach(node -> node.setMembers(nodes));
   }
 
   private void run(String... arguments) {

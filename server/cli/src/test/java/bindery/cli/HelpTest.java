@@ -44,9 +44,10 @@ final class HelpTest {
 
   @Test
   void node_help_beginsWithTheConfigFileUsage() {
-    assertThat(helpOf("node").lines().limit(3))
+    assertThat(helpOf("node").lines().limit(4))
         .anyMatch(line -> line.contains("--config FILE "))
         .anyMatch(line -> line.contains("--check"))
+        .anyMatch(line -> line.contains("--init"))
         .anyMatch(line -> line.contains("--print-sample"));
   }
 }

@@ -9,6 +9,7 @@ import bindery.node.config.ConfigSource;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
+import bindery.raft.storage.BootstrapPermit;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -71,6 +72,8 @@ final class NodeListenTest {
     ConfigSource one = source("n1", Map.of("members", members, "raft.listen", first));
     ConfigSource two = source("n2", Map.of("members", members, "raft.listen", second));
     NodeConfig config = one.load();
+    BootstrapPermit.write(directory.resolve("n1"));
+    BootstrapPermit.write(directory.resolve("n2"));
     try (Node early = Node.start(one, config)) {
       assertThat(early.exitCode()).isZero();
       // By then a barrier has failed, so the node knows that it cannot answer.

@@ -14,6 +14,8 @@ import bindery.node.config.FeederPlugin;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
+import bindery.raft.storage.BootstrapPermit;
+import bindery.raft.storage.DirectoryMarker;
 import bindery.tls.ReloadingTls;
 import bindery.tls.TlsFiles;
 import java.io.IOException;
@@ -69,6 +71,9 @@ final class SingleNodeCluster implements AutoCloseable {
       flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
+    if (DirectoryMarker.read(directory.resolve("data")).isEmpty()) {
+      BootstrapPermit.write(directory.resolve("data"));
+    }
     flags.put("raft.election-timeout", "300ms");
     ConfigSource source = new ConfigSource(flags, Map.of(), null, plugin);
     NodeConfig config = source.load();

@@ -13,6 +13,7 @@ import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
 import bindery.model.HostPort;
 import bindery.node.Node;
+import bindery.raft.storage.BootstrapPermit;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
@@ -130,6 +131,7 @@ final class TlsConfigTest {
     }
     flags.put("leasequery.tls-listen", FreePorts.nextAddress());
     flags.put("data", directory.resolve("data").toString());
+    BootstrapPermit.write(directory.resolve("data"));
     flags.put("raft.election-timeout", "300ms");
     edge.revoke(Instant.now().minusSeconds(60), "lost");
     Path file =

@@ -19,6 +19,7 @@ import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.LastQueriesExchange;
 import bindery.raft.propose.CommandLimits;
 import bindery.raft.propose.ProposalDispatcher;
+import bindery.raft.storage.DirectoryMarker;
 import bindery.raft.storage.SnapshotFile;
 import bindery.raft.storage.StoreRepair;
 import bindery.raft.task.DiskProbe;
@@ -308,6 +309,17 @@ public final class Replica implements ReplicatedStore, AutoCloseable {
   public boolean isMember(String node) {
     return ReplicaStatusCollector.configuredMembers(parts).stream()
         .anyMatch(member -> member.name().equals(node));
+  }
+
+  /** Returns whether the node has no data, and no permit from the time of its start. */
+  public boolean isWaitingForData() {
+    return !parts.isBootstrapping
+        && parts.directory.marker().state() != DirectoryMarker.State.JOINED;
+  }
+
+  /** Returns whether the data directory has a permit to create a cluster. A start uses it. */
+  public boolean mayBootstrap() {
+    return parts.directory.mayBootstrap();
   }
 
   /** Returns the members that this node ignores because they run with another data directory. */

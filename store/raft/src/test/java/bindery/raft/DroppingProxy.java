@@ -86,7 +86,7 @@ public final class DroppingProxy implements AutoCloseable {
             identity.dataDirectory(),
             "127.0.0.1:" + targetPort,
             identity.members(),
-            identity.isJoining()));
+            identity.needsPermit()));
   }
 
   private void accept() {

@@ -20,27 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests nodes whose options do not match the members that their cluster has stored. */
 final class OutdatedMembersTest {
   @Test
-  void emptyNodeThatListsOnlyItself_isStoppedByARealMember(@TempDir Path directory)
-      throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
-      awaitJoined(cluster, "n2");
-      cluster.crash("n1");
-      cluster.with(
-          options ->
-              TestCluster.asSingleNodeCluster(
-                  options, TestCluster.NAME, directory.resolve("empty")));
-      cluster.start("n1");
-
-      await().atMost(TestCluster.TIMEOUT).until(() -> cluster.failures().containsKey("n1"));
-      assertThat(cluster.failures()).doesNotContainKey("n2");
-      cluster.crash("n1");
-      cluster.crash("n2");
-      assertThatThrownBy(() -> cluster.start("n1"))
-          .hasMessageContaining("member n2 has recorded a different data directory for n1");
-    }
-  }
-
-  @Test
   void nodeThatOnlyWaitsToJoin_stopsNoNewCluster(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
       Member waiting = cluster.joiningMember("n2");
@@ -113,11 +92,12 @@ final class OutdatedMembersTest {
         .get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private static ReplicaOptions configure(ReplicaOptions options, Member self, boolean isJoining) {
+  private static ReplicaOptions configure(
+      ReplicaOptions options, Member self, boolean needsPermit) {
     Path data = options.identity().dataDirectory();
     return TestReplicaOptions.with(
         options,
         new MemberIdentity(
-            TestCluster.NAME, self.name(), data, self.address(), List.of(self), isJoining));
+            TestCluster.NAME, self.name(), data, self.address(), List.of(self), needsPermit));
   }
 }

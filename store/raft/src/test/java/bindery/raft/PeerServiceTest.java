@@ -11,8 +11,6 @@ import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.Progress;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.peer.v1.ReadIndexRequest;
-import bindery.raft.model.ReplicaOptions.MemberIdentity;
-import bindery.raft.peer.BootstrapGuard;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.MemberClocks;
@@ -70,16 +68,11 @@ final class PeerServiceTest {
     service =
         new PeerService(
             admission,
-            BootstrapGuard.open(
-                directory,
-                new MemberIdentity("test", "n1", path, "", List.of(), false),
-                reason -> {}),
             new RevertDetector("n1", new StartsFile(path)),
             new CheckpointProvider(() -> 7, this::writeCheckpoint, directory.tmp()),
             Progress::getDefaultInstance,
             new MemberClocks(Instant::now, System::nanoTime, List::of),
-            PeerSecurity.PLAINTEXT,
-            false);
+            PeerSecurity.PLAINTEXT);
     NettyServerBuilder server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     port = service.customize(server, EnumSet.of(GrpcServices.Type.SERVER)).build().start();

@@ -7,6 +7,7 @@ import bindery.deploy.testbed.feeder.Feeders;
 import bindery.deploy.testbed.network.Http;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.model.HostPort;
+import bindery.raft.storage.BootstrapPermit;
 import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -43,6 +44,7 @@ public final class Node implements AutoCloseable {
   private final RestartableProcess process;
   private PackagedProgram program;
   private List<String> wrapper = List.of();
+  private boolean hasStarted;
   private volatile String host;
 
   /**
@@ -192,10 +194,31 @@ public final class Node implements AutoCloseable {
     return command;
   }
 
-  /** Starts the node unless it is running, and does not wait for it. */
+  /**
+   * Writes the file of {@code bindery node --init}, without the cost of a JVM. Version 1.0.0 and
+   * older ignore that file.
+   */
+  public static void permitBootstrap(Path dataDirectory) {
+    try {
+      BootstrapPermit.write(dataDirectory);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /**
+   * Starts the node unless it is running, and does not wait for it. The first start may create a
+   * cluster, unless the node has data or the option {@code join}.
+   */
   @CanIgnoreReturnValue
   public Node start() {
     if (!process.isAlive()) {
+      if (!hasStarted
+          && !Boolean.TRUE.equals(options.get("join"))
+          && Files.notExists(dataDirectory().resolve("member"))) {
+        permitBootstrap(dataDirectory());
+      }
+      hasStarted = true;
       writeConfig();
       process.setCommand(command());
       process.start();

@@ -70,7 +70,7 @@ public abstract sealed class MemberCommands extends BaseCommand {
       name = "add",
       description = {
         "Adds a node to the cluster as a learner (a non-voting member). The node must already be"
-            + " running, with a new name, an empty data directory and join: true.",
+            + " running, with a new name and an empty data directory.",
         "The node first downloads a checkpoint of the store. The download continues if this command"
             + " times out."
       },
@@ -161,8 +161,8 @@ public abstract sealed class MemberCommands extends BaseCommand {
       description = {
         "Replaces a running or failed member with a new node. Adds the node, waits until it has"
             + " caught up, then promotes it and removes the old member.",
-        "The new node must already be running, with a new name, an empty data directory and join:"
-            + " true. To resume after an interruption, run the command again.",
+        "The new node must already be running, with a new name and an empty data directory."
+            + " To resume after an interruption, run the command again.",
         CONFIRMATION_HELP
       },
       footer = {"", "Example: bindery member replace n3 n4 10.0.0.4:5471 --server n1"},

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
     name = "member",
     description = {
       "Manages the members of the cluster.",
-      "Start a joining node first, with a new name, an empty data directory and join: true. Replace"
+      "Start a joining node first, with a new name and an empty data directory. Replace"
           + " a member that lost its disk: under its old name it could vote twice."
     },
     footer = {"", "Example: bindery member list --server n1"},

@@ -132,18 +132,15 @@ public final class RecoverCommand extends BaseCommand {
     printMessage(
         String.format(
             "2. Move %s away and keep it unchanged. Move %s to its place, and make the"
-                + " node's user its owner (chown -R). Start %s with itself as the only member,"
-                + " and without join: true.",
+                + " node's user its owner (chown -R). Start %s with itself as the only member.",
             data, into, node));
     printMessage(
         "3. Point every feeder at the new node. Each feeder resyncs automatically; bindery source"
             + " list shows the progress.");
     printMessage(
-        "4. Start each further node with an empty data directory, a new name and join: true; then"
+        "4. Start each further node with an empty data directory and a new name; then"
             + " run bindery member add and bindery member promote.");
-    printMessage(
-        "5. Once two or more members run, set join: true and list all members in every node's"
-            + " configuration. A node that starts without its disk then creates no second cluster.");
+    printMessage("5. List all members in every node's configuration.");
   }
 
   /** Validates a node or cluster name that was given as that option. */

@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
           + " then resync. Until it has, a query that matches nothing returns QueryTerminated"
           + " instead of an empty answer.",
       SnapshotRestoreCommand.REPAIR_HELP,
-      "Start that node as the only member and without join: true, then add the others (see bindery member)."
-          + " Afterwards, set join: true and list all members on every node. No node of the"
+      "Start that node as the only member, then add the others (see bindery member)."
+          + " No node of the"
           + " old cluster may run again, because both clusters use the same DUID."
     },
     footer = {

@@ -18,6 +18,7 @@ import bindery.node.config.ConfigSource;
 import bindery.node.config.EmbeddedFeeder;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
+import bindery.raft.storage.BootstrapPermit;
 import bindery.v1.Link;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -48,6 +49,7 @@ final class NodeKeaHaTest {
       flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
+    BootstrapPermit.write(directory.resolve("data"));
     flags.put("raft.election-timeout", "300ms");
     flags.put("kea-ha.source", "kea1");
     flags.put("kea-ha.urls", kea.uri().toString());

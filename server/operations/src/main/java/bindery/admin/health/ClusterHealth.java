@@ -64,6 +64,10 @@ public record ClusterHealth(State state, String reason, int failuresTolerated) {
               + (isAnyWaiting ? " able to vote (" : " reachable (")
               + quorum
               + " needed)");
+      if (isAnyWaiting) {
+        parts.add(
+            "mount the missing disks, or create a new, empty cluster with bindery node --init");
+      }
       return new ClusterHealth(State.UNAVAILABLE, String.join("; ", parts) + advice(members), 0);
     }
 

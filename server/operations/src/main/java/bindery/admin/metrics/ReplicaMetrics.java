@@ -35,6 +35,10 @@ public final class ReplicaMetrics {
         "1 if this node knows a leader, otherwise 0.",
         status -> ReplicaHealthChecks.hasLeader(status) ? 1 : 0);
     metrics.statusGauge(
+        "raft_waiting_to_join",
+        "1 if this node has no data and waits for a cluster, otherwise 0.",
+        status -> status.isWaitingToJoin() ? 1 : 0);
+    metrics.statusGauge(
         "raft_applied_index",
         "Last Raft log index that this node has applied (its revision).",
         status -> status.applied().index());

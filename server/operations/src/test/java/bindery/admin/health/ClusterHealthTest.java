@@ -32,7 +32,7 @@ final class ClusterHealthTest {
              | starting ready ready            | DEGRADED    | 0 | n1 is starting; 2 of 3 voters ready; one more failure stops the cluster
              | leaderless dead dead            | UNAVAILABLE | 0 | there is no leader, with 1 of 3 voters reachable (2 needed); n1 is not ready (failed: quorum); n2 is unreachable; n3 is unreachable; on n2 and n3, check the service (systemctl status bindery) or container, and the network
              | ready late late                 | UNAVAILABLE | 0 | there is no leader, with 3 of 3 voters reachable (2 needed)
-             | waiting waiting waiting         | UNAVAILABLE | 0 | there is no leader, with 0 of 3 voters able to vote (2 needed); n1 has no data, and waits to join; n2 has no data, and waits to join; n3 has no data, and waits to join
+             | waiting waiting waiting         | UNAVAILABLE | 0 | there is no leader, with 0 of 3 voters able to vote (2 needed); n1 has no data, and waits to join; n2 has no data, and waits to join; n3 has no data, and waits to join; mount the missing disks, or create a new, empty cluster with bindery node --init
           n1 | ready ready waiting             | DEGRADED    | 0 | n3 has no data, and waits to join; 2 of 3 voters ready; one more failure stops the cluster
           n1 | lagging lagging dead            | UNAVAILABLE | 0 | no member is ready, with 2 of 3 voters reachable (2 needed); n1 is not ready (failed: apply-lag); n2 is not ready (failed: apply-lag); n3 is unreachable; on n3, check the service (systemctl status bindery) or container, and the network
           n1 | ready ready ready ready ready   | HEALTHY     | 2 | 5 of 5 voters ready; the cluster tolerates 2 failures

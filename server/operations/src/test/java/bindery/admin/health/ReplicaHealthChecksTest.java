@@ -102,7 +102,7 @@ final class ReplicaHealthChecksTest {
     isWaitingToJoin = true;
 
     assertThat(check(CheckType.QUORUM).text())
-        .contains("has no data, and waits to join", "mount its disk")
+        .contains("has no data, and waits to join", "mount its disk", "bindery node --init")
         .doesNotContain("voters seen", "network");
     assertThat(check(CheckType.READ_BARRIER).text()).contains("joined").doesNotContain("network");
   }

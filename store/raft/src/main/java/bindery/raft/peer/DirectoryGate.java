@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * Refuses the requests and replies of a member that runs with another data directory than the
  * recorded one.
  *
- * <p>A majority of the members can start with empty directories, as when their disks are not
- * mounted. They admit each other and found a new cluster, which Ratis cannot distinguish from the
- * real one. So each call and each reply on the Raft port has a header with the id of its sender's
- * directory. Replies matter too: Ratis takes a later term from them, and they carry checkpoints.
+ * <p>An operator can rebuild a cluster under the same names while an old member is down. Ratis
+ * cannot distinguish the two clusters when that member returns. So each call and each reply on the
+ * Raft port has a header with the id of its sender's directory. Replies matter too: Ratis takes a
+ * later term from them, and they carry checkpoints.
  *
  * <p>A member without a recorded id is never refused, because it may have joined while this node
  * was down. Thread-safe, and never blocks.

@@ -20,19 +20,16 @@ public final class InvitationHandler {
 
   private final MemberAdmission admission;
   private final PeerSecurity security;
-  private final boolean isJoining;
 
-  /** Creates the handler. {@code isJoining} is the value of the option {@code join}. */
-  public InvitationHandler(MemberAdmission admission, PeerSecurity security, boolean isJoining) {
+  public InvitationHandler(MemberAdmission admission, PeerSecurity security) {
     this.admission = admission;
     this.security = security;
-    this.isJoining = isJoining;
   }
 
   /** Admits this node, or changes nothing and returns the reason. */
   public Optional<String> accept(InviteRequest request) throws IOException {
     Optional<String> refusal =
-        admission.checkInvitation(request, isJoining).or(() -> checkLeaderAddress(request));
+        admission.checkInvitation(request).or(() -> checkLeaderAddress(request));
     if (refusal.isEmpty()) {
       admission.admit();
     }

@@ -44,7 +44,7 @@ public final class JoinInvitation {
     String found = reply.getIdentity().getNode();
     if (!found.equals(joiningMember.getName())) {
       throw new MemberChangeRefusedException(
-          "the node at %s is %s (expected %s, with an empty data directory and join: true)"
+          "the node at %s is %s (expected %s, with an empty data directory)"
               .formatted(joiningMember.getAddress(), found, joiningMember.getName()));
     }
   }
@@ -88,8 +88,7 @@ public final class JoinInvitation {
     } catch (ExecutionException | TimeoutException e) {
       throw new MemberChangeRefusedException(
           String.format(
-              "%s does not respond at %s (expected a running node with an empty data directory and"
-                  + " join: true): %s",
+              "%s does not respond at %s (expected a running node with an empty data directory): %s",
               joiningMember.getName(),
               joiningMember.getAddress(),
               NetworkErrors.describe(FutureFailure.root(e))));

@@ -96,7 +96,7 @@ public final class MemberAdmission implements ServerInterceptor {
   }
 
   /** Returns a member's identity with its recorded directory id, if there is one. */
-  Optional<Identity> recordedIdentity(String member) {
+  private Optional<Identity> recordedIdentity(String member) {
     return knownMembers
         .directoryId(member)
         .map(
@@ -117,6 +117,23 @@ public final class MemberAdmission implements ServerInterceptor {
     // and the sender may be the leader.
     gate.onHeartbeat(other);
     return verdict;
+  }
+
+  /**
+   * Returns the verdict that a node would get if it named this cluster, and records nothing.
+   * Unspecified for a node that names a cluster.
+   */
+  public Verdict dryRun(Identity other) {
+    if (!other.getCluster().isEmpty()) {
+      return Verdict.VERDICT_UNSPECIFIED;
+    }
+    if (!isMemberOrJoining(other.getNode())) {
+      return Verdict.NOT_A_MEMBER;
+    }
+    Bytes id = Bytes.of(other.getFolder().toByteArray());
+    return knownMembers.directoryId(other.getNode()).orElse(id).equals(id)
+        ? Verdict.WELCOME
+        : Verdict.OTHER_FOLDER;
   }
 
   private Verdict verifyMember(Identity other) throws IOException {
@@ -162,10 +179,9 @@ public final class MemberAdmission implements ServerInterceptor {
   /**
    * Checks whether this node may accept the invitation of a leader that adds it.
    *
-   * @param isJoining whether this node was started with {@code join: true}
    * @return the reason for a refusal, or empty if it may
    */
-  Optional<String> checkInvitation(InviteRequest request, boolean isJoining) {
+  Optional<String> checkInvitation(InviteRequest request) {
     DirectoryMarker own = directory.marker();
     if (!request.getIdentity().getCluster().equals(own.cluster())) {
       return Optional.of(
@@ -176,12 +192,14 @@ public final class MemberAdmission implements ServerInterceptor {
       return Optional.of(
           "the node at that address is " + own.node() + " (expected " + request.getNode() + ")");
     }
-    if (!isJoining) {
+    if (directory.mayBootstrap()) {
       return Optional.of(
-          own.node()
-              + " is not waiting to join a cluster (expected join: true in its configuration)");
+          String.format(
+              "%s was prepared for a new cluster with bindery node --init (expected an empty data"
+                  + " directory); stop it, move everything out of %s, and start it again",
+              own.node(), directory.path()));
     }
-    // Members keep join: true. Only their own leader may invite them, to repeat a failed addition.
+    // Only its own leader may invite a member, to repeat a failed addition.
     // A waiting node may also have recorded the leader before its restore, and would ignore it.
     Identity leader = request.getIdentity();
     boolean knowsAnotherCluster =

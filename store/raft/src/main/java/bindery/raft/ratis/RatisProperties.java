@@ -2,7 +2,6 @@ package bindery.raft.ratis;
 
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.storage.DataDirectory;
-import bindery.raft.storage.DirectoryMarker;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -35,7 +34,10 @@ final class RatisProperties {
   private RatisProperties() {}
 
   static RaftProperties create(
-      ReplicaOptions options, InetSocketAddress listen, DataDirectory directory) {
+      ReplicaOptions options,
+      InetSocketAddress listen,
+      DataDirectory directory,
+      boolean isBootstrapping) {
     RaftProperties settings = new RaftProperties();
     RaftServerConfigKeys.setStorageDir(
         settings, List.of(directory.raft().toFile().getAbsoluteFile()));
@@ -46,18 +48,11 @@ final class RatisProperties {
     // Netty cannot load epoll from a noexec temporary directory. Ratis would fall back to NIO too,
     // but log a stack trace.
     GrpcConfigKeys.setUseEpoll(settings, Epoll.isAvailable());
-    configureElections(settings, options, startsAsSingleNode(options.identity(), directory));
+    configureElections(
+        settings, options, isBootstrapping && options.identity().members().size() == 1);
     configureLog(settings, options);
     configureRequests(settings);
     return settings;
-  }
-
-  // After the first start the log may contain members that the options do not list.
-  private static boolean startsAsSingleNode(
-      ReplicaOptions.MemberIdentity identity, DataDirectory directory) {
-    return identity.members().size() == 1
-        && !identity.isJoining()
-        && directory.marker().state() != DirectoryMarker.State.JOINED;
   }
 
   private static void configureElections(

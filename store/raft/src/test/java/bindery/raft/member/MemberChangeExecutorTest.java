@@ -286,7 +286,7 @@ class MemberChangeExecutorTest {
       assertThatThrownBy(() -> cluster.start(removed))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("was removed from the cluster")
-          .hasMessageContaining("join: true");
+          .hasMessageContaining("bindery member add");
       assertThat(members(cluster, cluster.leader())).hasSize(2);
       TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link("after"));
     }
@@ -304,7 +304,11 @@ class MemberChangeExecutorTest {
       assertRefused(cluster, leader, new Remove("n9"), "unknown member n9", "[n1, n2, n3]");
       assertRefused(cluster, leader, new Promote(follower), "is already a voter");
       assertRefused(
-          cluster, leader, new Add("n4", joining.address()), "does not respond", "join: true");
+          cluster,
+          leader,
+          new Add("n4", joining.address()),
+          "does not respond",
+          "an empty data directory");
       assertRefused(cluster, leader, new Add(follower, joining.address()), "is already a member");
       cluster.start("n4");
       assertRefused(cluster, leader, new Add("n5", joining.address()), "is n4 (expected n5)");

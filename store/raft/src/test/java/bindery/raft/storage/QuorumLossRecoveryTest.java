@@ -104,7 +104,7 @@ class QuorumLossRecoveryTest {
             identity.dataDirectory(),
             identity.listen(),
             identity.members(),
-            identity.isJoining()));
+            identity.needsPermit()));
   }
 
   @Test
