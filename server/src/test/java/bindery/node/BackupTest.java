@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
+import bindery.raft.storage.SnapshotFile;
+import bindery.store.model.AppliedIndex;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.ColumnFamily;
 import bindery.store.tool.ClosedStore;
 import io.grpc.Status;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,6 +103,21 @@ final class BackupTest {
         .content()
         .contains("\nbindery_backup_failed 0\n", "size_bytes " + Files.size(snapshot) + "\n")
         .containsPattern("\nbindery_backup_last_success_timestamp_seconds \\d{10}\n");
+  }
+
+  @Test
+  void rotation_snapshotOfAnotherCluster_isNeitherDeletedNorCounted() throws IOException {
+    create(OLDEST);
+    Path store = Files.createDirectory(directory.resolve("store"));
+    for (String name : List.of(OLDER, FUTURE)) {
+      try (OutputStream out = Files.newOutputStream(backups().resolve(name))) {
+        SnapshotFile.write(store, new SnapshotFile.Manifest("other", new AppliedIndex(1, 1)), out);
+      }
+    }
+
+    assertThat(backUp(2, node.apiAddress()).exit()).isZero();
+
+    assertThat(names()).contains(OLDEST, OLDER, FUTURE).hasSize(4);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package bindery.cli.node;
 
 import bindery.base.DurableFiles;
+import bindery.raft.storage.SnapshotFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
@@ -30,8 +31,8 @@ import java.util.stream.Stream;
  * <p>An open instance holds a lock that excludes other runs. Unfinished files are in a hidden
  * subdirectory, which the next run deletes if this one is killed. Not thread-safe.
  *
- * <p>Rotation uses the time in each file's name, so there is no index to lose. Each cluster needs
- * its own directory.
+ * <p>Rotation uses the time in each file's name, so there is no index to lose. It skips the
+ * snapshots of other clusters, in case several share the directory.
  */
 final class BackupDirectory implements AutoCloseable {
   private static final DateTimeFormatter FILE_NAME =
@@ -121,14 +122,16 @@ final class BackupDirectory implements AutoCloseable {
   }
 
   /**
-   * Deletes the oldest snapshots until {@code keep} remain, and the unverified one. Returns the
-   * deleted files.
+   * Deletes the cluster's oldest snapshots until {@code keep} remain, and the unverified one. A
+   * file without a readable manifest counts as the cluster's. Returns the deleted files.
    *
    * @param latest the snapshot of this run, which is kept even if the clock was set back
    */
   List<Path> rotate(Path latest, int keep) throws IOException {
     List<Path> others = new ArrayList<>(snapshots(directory).values());
     others.remove(latest);
+    Optional<String> cluster = SnapshotFile.findCluster(latest);
+    others.removeIf(file -> !SnapshotFile.findCluster(file).or(() -> cluster).equals(cluster));
     List<Path> obsolete =
         new ArrayList<>(others.subList(0, Math.max(0, others.size() - (keep - 1))));
     if (Files.isRegularFile(unverified, LinkOption.NOFOLLOW_LINKS)) {

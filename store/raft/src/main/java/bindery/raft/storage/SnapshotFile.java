@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -155,6 +156,19 @@ public final class SnapshotFile {
           && channel.read(trailer, position + trailer.position()) > 0) {}
       return new String(trailer.array(), StandardCharsets.US_ASCII)
           .equals(Sha256TrailerOutput.hex(digest));
+    }
+  }
+
+  /** Returns the cluster that a file's manifest names, or empty if that cannot be read. */
+  public static Optional<String> findCluster(Path file) {
+    try (ZipInputStream zip =
+        new ZipInputStream(Files.newInputStream(file), StandardCharsets.UTF_8)) {
+      ZipEntry first = zip.getNextEntry();
+      return first == null
+          ? Optional.empty()
+          : Optional.of(readManifest(file, first, zip).cluster());
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty();
     }
   }
 
