@@ -247,7 +247,11 @@ final class SelfHealingRun {
   private void revertDisk() throws Exception {
     assertThat(cluster.node(2).stop()).isTrue();
     copyDirectory(cluster.node(2));
+    Path starts = cluster.node(3).dataDirectory().resolve("starts");
+    String before = Files.readString(starts);
     cluster.node(2).start();
+    // n3 records the start only when n2 replies to its heartbeat.
+    await().atMost(TIMEOUT).until(() -> !Files.readString(starts).equals(before));
     grant(10, ALL);
     loseUpdates();
     cluster.node(2).start();

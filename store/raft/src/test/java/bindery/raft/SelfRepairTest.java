@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
+import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.NodeReport;
+import bindery.peer.v1.Progress;
 import bindery.peer.v1.StoreState;
 import bindery.raft.model.ReplicaStatus;
+import bindery.raft.peer.PeerClient;
+import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.RevertDetector;
+import bindery.raft.storage.StartsFile;
 import bindery.store.StoreView;
 import bindery.store.model.RocksDbStats;
 import bindery.store.model.StoreDamagedException;
@@ -336,6 +342,34 @@ class SelfRepairTest {
         .atMost(TestCluster.TIMEOUT)
         .until(() -> !cluster.get("n2").parts().reverts.report().getReverted());
     cluster.stop("n1");
+    commit("after");
+    assertThat(cluster.failures()).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
+  void copyOfMember_startsAtAnotherAddress_originalStillVotes() throws Exception {
+    Path copy = Files.createDirectory(directory.resolve("copy"));
+    Files.copy(cluster.dataDirectory("n2").resolve("starts"), copy.resolve("starts"));
+    HelloRequest ofCopy =
+        HelloRequest.newBuilder()
+            .setIdentity(cluster.get("n2").parts().admission.identity())
+            .setProgress(
+                Progress.newBuilder()
+                    .setStarts(new RevertDetector("n2", new StartsFile(copy)).report()))
+            .build();
+    cluster.stop("n2");
+    try (PeerClient n1 =
+        new PeerClient(cluster.members().get(0).address(), PeerSecurity.PLAINTEXT)) {
+      assertThat(n1.heartbeat(ofCopy, TestCluster.TIMEOUT)).succeedsWithin(TestCluster.TIMEOUT);
+    }
+    cluster.stop("n3");
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .until(() -> cluster.get("n1").status().role() != ReplicaStatus.Role.LEADER);
+
+    cluster.start("n2");
+
     commit("after");
     assertThat(cluster.failures()).isEmpty();
   }

@@ -133,7 +133,7 @@ public final class TestCluster implements AutoCloseable {
     List<Member> members = new ArrayList<>(this.members);
     boolean isJoining = joiningMembers.containsKey(node);
     if (isJoining) {
-      members.removeIf(member -> member.name().equals(replaced));
+      members.removeIf(member -> member.name().equals(replaced) || member.name().equals(node));
       members.add(joiningMembers.get(node));
     }
     Member self =
@@ -165,6 +165,14 @@ public final class TestCluster implements AutoCloseable {
   public static ReplicaOptions withEarlyPurge(ReplicaOptions options) {
     return TestReplicaOptions.with(
         options, new Snapshots(256 << 10, options.snapshots().interval(), 5));
+  }
+
+  /** Sets the members that a joining node lists. */
+  public static ReplicaOptions withMembers(List<Member> members, ReplicaOptions options) {
+    MemberIdentity own = options.identity();
+    return TestReplicaOptions.with(
+        options,
+        new MemberIdentity(NAME, own.node(), own.dataDirectory(), own.listen(), members, true));
   }
 
   /** Makes the node the only member of another cluster. */

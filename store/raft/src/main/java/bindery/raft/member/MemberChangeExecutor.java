@@ -9,11 +9,13 @@ import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureReply.Outcome;
 import bindery.peer.v1.ReconfigureRequest;
 import bindery.peer.v1.Replacement;
+import bindery.peer.v1.Starts;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.peer.JoinInvitation;
 import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.PeerSecurity;
+import bindery.raft.peer.RevertDetector;
 import bindery.raft.ratis.RatisServer;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,6 +30,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -59,6 +62,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
   private final RatisServer ratis;
   private final MemberAdmission admission;
   private final PeerHeartbeats heartbeats;
+  private final RevertDetector reverts;
   private final String node;
   private final LeadershipTransfer leadershipTransfer;
   private final PeerSecurity security;
@@ -69,12 +73,14 @@ public final class MemberChangeExecutor implements AutoCloseable {
       RatisServer ratis,
       MemberAdmission admission,
       PeerHeartbeats heartbeats,
+      RevertDetector reverts,
       LeadershipTransfer leadershipTransfer,
       PeerSecurity security,
       String node) {
     this.ratis = ratis;
     this.admission = admission;
     this.heartbeats = heartbeats;
+    this.reverts = reverts;
     this.node = node;
     this.leadershipTransfer = leadershipTransfer;
     this.security = security;
@@ -194,6 +200,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
                 joining.getName(), joining.getAddress(), member.name(), member.address()));
       }
     }
+    checkNameIsNew(joining);
     admission.beginJoin(joining.getName());
     try {
       new JoinInvitation(admission, security, joining).send(before);
@@ -202,6 +209,34 @@ public final class MemberChangeExecutor implements AutoCloseable {
       setMembers(before, after);
     } finally {
       admission.endJoin(joining.getName(), Set.copyOf(names(ratis.members())));
+    }
+  }
+
+  // Ratis keeps the first address of a name, and a member that missed the removal keeps its
+  // directory id. The other members are asked too, because this node may have joined since.
+  private void checkNameIsNew(Newcomer joining)
+      throws MemberChangeRefusedException, InterruptedException {
+    String name = joining.getName();
+    Stream<Starts> ofOthers =
+        ratis.members().stream()
+            .flatMap(member -> heartbeats.lastReply(member.name()).stream())
+            .map(reply -> reply.progress().getStarts());
+    List<Starts> witnesses =
+        Stream.concat(Stream.of(reverts.report()), ofOthers)
+            .filter(starts -> starts.containsKnown(name))
+            .toList();
+    if (witnesses.isEmpty()) {
+      return;
+    }
+    // The start can be the waiting node's own, if another waiting node has listed it.
+    Starts theirs = new JoinInvitation(admission, security, joining).checkReachable();
+    if (witnesses.stream().anyMatch(each -> RevertDetector.lacksKnownStart(name, theirs, each))) {
+      throw new MemberChangeRefusedException(
+          String.format(
+              "cannot add %s: a current or former member has used that name with another data"
+                  + " directory; give the new node a new name, and start it with an empty data"
+                  + " directory",
+              name));
     }
   }
 
@@ -280,6 +315,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
     after.remove(member);
     checkMajority(after);
     setMembers(before, after);
+    reverts.onRemoved(name);
   }
 
   private void checkNotLeader(String name) throws MemberChangeRefusedException {
@@ -383,6 +419,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
           TimeoutException,
           InterruptedException {
     new JoinInvitation(admission, security, joining).checkReachable();
+    checkNameIsNew(joining);
     remove(oldName);
     try {
       add(joining);

@@ -9,6 +9,7 @@ import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.InviteReply;
 import bindery.peer.v1.InviteRequest;
 import bindery.peer.v1.Newcomer;
+import bindery.peer.v1.Starts;
 import bindery.raft.model.MemberChangeRefusedException;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,8 +38,12 @@ public final class JoinInvitation {
     this.joiningMember = joiningMember;
   }
 
-  /** Checks that the expected node, and no other, answers at its address. Changes nothing. */
-  public void checkReachable() throws MemberChangeRefusedException, InterruptedException {
+  /**
+   * Checks that the expected node, and no other, answers at its address. Changes nothing.
+   *
+   * @return the starts of that node
+   */
+  public Starts checkReachable() throws MemberChangeRefusedException, InterruptedException {
     HelloRequest request = HelloRequest.newBuilder().setIdentity(admission.identity()).build();
     HelloReply reply = invoke(client -> client.heartbeat(request, REPLY_TIMEOUT));
     String found = reply.getIdentity().getNode();
@@ -47,6 +52,7 @@ public final class JoinInvitation {
           "the node at %s is %s (expected %s, with an empty data directory)"
               .formatted(joiningMember.getAddress(), found, joiningMember.getName()));
     }
+    return reply.getProgress().getStarts();
   }
 
   /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.DurableFiles;
 import bindery.model.Member;
 import bindery.raft.Replica;
 import bindery.raft.ReplicaAssembly;
@@ -289,6 +290,70 @@ class MemberChangeExecutorTest {
           .hasMessageContaining("bindery member add");
       assertThat(members(cluster, cluster.leader())).hasSize(2);
       TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link("after"));
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void replace_formerMembersName_isRefusedByLaterLeader(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = startCluster(directory, 3)) {
+      cluster.makeLeader("n1");
+      awaitFreshReplies(cluster, "n1");
+      cluster.stop("n3");
+      change(cluster, "n1", new Remove("n3"));
+      DurableFiles.delete(cluster.dataDirectory("n3"));
+      Member later = cluster.joiningMemberAt("n4", "n3");
+      cluster.start("n4");
+      change(cluster, "n1", new Add("n4", later.address()));
+      change(cluster, "n1", new Promote("n4"));
+      cluster.makeLeader("n4"); // it has never met n3
+      awaitFreshReplies(cluster, "n4");
+      cluster.stop("n2");
+      Member reused = cluster.joiningMemberAt("n3", "n2");
+      cluster.start("n3");
+
+      assertRefused(cluster, "n4", new Replace("n2", "n3", reused.address()), "former member");
+
+      assertThat(members(cluster, "n4")).extracting(Member::name).containsExactly("n1", "n2", "n4");
+      assertThat(cluster.failures()).isEmpty();
+    }
+  }
+
+  // As after a typing error in the first list of members.
+  @Test
+  @Tag("slow")
+  void add_nameOfRemovedMemberThatNeverRan_isRefused(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 3)) {
+      cluster.start("n1");
+      cluster.start("n2");
+      TestCluster.propose(cluster.get(cluster.leader()), TestCluster.link("before"));
+      change(cluster, cluster.leader(), new Remove("n3"));
+      String leader = cluster.leader();
+      Member reused = cluster.joiningMember("n3");
+      cluster.start("n3");
+
+      assertRefused(cluster, leader, new Add("n3", reused.address()), "former member", "new name");
+    }
+  }
+
+  // Waiting nodes that list each other exchange heartbeats before either is a member.
+  @Test
+  @Tag("slow")
+  void add_nodeWhoseStartAMemberRemembers_succeeds(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = startCluster(directory, 1)) {
+      Member first = cluster.joiningMember("n2");
+      Member second = cluster.joiningMember("n3");
+      List<Member> all = List.of(cluster.members().get(0), first, second);
+      cluster.with(options -> TestCluster.withMembers(all, options));
+      cluster.start("n3");
+      ReplicaAssembly n2 = cluster.start("n2").parts();
+      await().atMost(TestCluster.TIMEOUT).until(() -> n2.heartbeats.lastReply("n3").isPresent());
+      change(cluster, "n1", new Add("n2", first.address()));
+      awaitFreshReplies(cluster, "n1");
+
+      change(cluster, "n1", new Add("n3", second.address()));
+
+      awaitLinks(cluster, "n3", "before");
     }
   }
 

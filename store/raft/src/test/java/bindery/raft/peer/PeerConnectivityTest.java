@@ -7,13 +7,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 final class PeerConnectivityTest {
+  private static final long START = 7;
+
   private final AtomicLong nanos = new AtomicLong();
   private final PeerConnectivity connectivity =
       new PeerConnectivity(() -> List.of("n2", "n3"), nanos::get);
 
   private void connect(String member) {
-    connectivity.replyReceived(member);
-    connectivity.requestReceived(member);
+    connectivity.replyReceived(member, START);
+    connectivity.requestReceived(member, START);
   }
 
   @Test
@@ -21,14 +23,24 @@ final class PeerConnectivityTest {
     connect("n2");
     connect("n3");
     nanos.addAndGet(PeerConnectivity.HEARTBEAT_AGE_MAX.toNanos());
-    connectivity.replyReceived("n2");
-    connectivity.requestReceived("n3");
+    connectivity.replyReceived("n2", START);
+    connectivity.requestReceived("n3", START);
     assertThat(connectivity.connectedVoters()).containsExactly("n2", "n3");
 
     nanos.incrementAndGet();
     assertThat(connectivity.connectedVoters()).isEmpty();
 
-    connectivity.requestReceived("n2");
+    connectivity.requestReceived("n2", START);
+    assertThat(connectivity.connectedVoters()).containsExactly("n2");
+  }
+
+  @Test
+  void connectedVoters_copyOfVoterSendsRequests_countsOnlyTheOriginal() {
+    connect("n2");
+    connectivity.requestReceived("n2", START + 1);
+    connectivity.replyReceived("n3", START);
+    connectivity.requestReceived("n3", START + 1);
+
     assertThat(connectivity.connectedVoters()).containsExactly("n2");
   }
 
