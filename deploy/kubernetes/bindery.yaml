@@ -67,25 +67,6 @@ spec:
   selector:
     matchLabels: { app.kubernetes.io/name: bindery }
 ---
-apiVersion: v1
-kind: ConfigMap
-metadata:
-  name: bindery
-  labels: { app.kubernetes.io/name: bindery }
-data:
-  bindery.yaml: |
-    cluster: edge-north
-    members: { bindery-0: "bindery-0.bindery:5471", bindery-1: "bindery-1.bindery:5471", bindery-2: "bindery-2.bindery:5471" }
-    data: /var/lib/bindery # the same as in the image
-    raft: { listen: "[::]:5471" }
-    api: { listen: "[::]:5470" }
-    http: { listen: "[::]:5472" }
-    leasequery:
-      tls-listen: "[::]:5473"
-      requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::/48", always-send: [47] } ]
-      # A stopping pod keeps answering until the load balancer has removed it.
-      stop-delay: 15s
----
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -177,6 +158,8 @@ spec:
             - { name: tls, mountPath: /etc/bindery/tls, readOnly: true }
             - { name: tmp, mountPath: /tmp }
       volumes:
+        # Create this ConfigMap from config/bindery.yaml. It is not in this file, so that applying a new version
+        # cannot replace your requestors, which running pods would load at once.
         - { name: config, configMap: { name: bindery } }
         - { name: tls, secret: { secretName: bindery-tls, defaultMode: 0440 } }
         - { name: tmp, emptyDir: {} }

@@ -11,7 +11,6 @@ import com.fasterxml.jackson.databind.introspect.Annotated;
 import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import io.fabric8.kubernetes.api.model.ConfigMap;
 import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.LabelSelector;
 import io.fabric8.kubernetes.api.model.ObjectMeta;
@@ -45,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 final class ContainerFilesIT {
   private static final String TLS = "/etc/bindery/tls";
+  private static final String POD_CONFIG = "kubernetes/config/bindery.yaml";
   private static final long TIMEOUT_SECONDS = 60;
   private static final Pattern VARIABLE = Pattern.compile("BINDERY_[A-Z_]+");
   private static final Pattern PORT = Pattern.compile(":(\\d+)\"?$");
@@ -55,7 +55,6 @@ final class ContainerFilesIT {
   private static final Map<String, Class<? extends HasMetadata>> KINDS =
       Map.of(
           "Service", Service.class,
-          "ConfigMap", ConfigMap.class,
           "PodDisruptionBudget", PodDisruptionBudget.class,
           "StatefulSet", StatefulSet.class);
 
@@ -225,11 +224,18 @@ final class ContainerFilesIT {
     assertThat(containerfile).contains("ENV BINDERY_DATA=/var/lib/bindery\n");
   }
 
+  // Running pods reload the requestors, so a sample list would refuse the operator's routers.
+  @Test
+  void kubernetes_manifest_usesTheConfigMapWithoutDefiningIt() {
+    assertThat(objects).noneMatch(object -> object.get("kind").asText().equals("ConfigMap"));
+    JsonNode volumes = objectOfKind("StatefulSet").at("/spec/template/spec/volumes");
+    assertThat(volumes.findPath("configMap").path("name").asText()).isEqualTo("bindery");
+  }
+
   @Test
   void kubernetes_eachPodConfig_isValid() throws Exception {
     JsonNode set = objectOfKind("StatefulSet").get("spec");
-    Path config = directory.resolve("bindery.yaml");
-    Files.writeString(config, objectOfKind("ConfigMap").at("/data/bindery.yaml").asText());
+    Path config = program.home().resolve(POD_CONFIG);
     String name = objectOfKind("StatefulSet").at("/metadata/name").asText();
     int replicas = set.get("replicas").asInt();
     assertThat(replicas).isEqualTo(3);
@@ -316,9 +322,7 @@ final class ContainerFilesIT {
       ports.put(port.get("name").asText(), port.get("containerPort").asText());
     }
     assertThat(Set.copyOf(ports.values())).isEqualTo(PORTS);
-    JsonNode config =
-        new ObjectMapper(new YAMLFactory())
-            .readTree(objectOfKind("ConfigMap").at("/data/bindery.yaml").asText());
+    JsonNode config = readYamlDocuments(POD_CONFIG).get(0);
     for (String listener : List.of("raft", "api", "http")) {
       assertThat(port(config.get(listener).get("listen").asText())).isEqualTo(ports.get(listener));
     }
