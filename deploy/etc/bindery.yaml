@@ -203,10 +203,10 @@ leasequery:
   # Addresses or prefixes that may send queries; the longest matching prefix applies. If unset, only
   # this host may query; if set, this host must be listed too. Besides the key "from", an entry may
   # set query-types (1..5), links (names), relay-ids (allows only queries for these), hidden-options
-  # (option codes to omit), always-send (option codes to send even if not requested), server-ids
-  # (DUIDs of other servers that queries may name), max-connections, max-queries, data-timeout and
-  # active (false denies active leasequery). Changes to this list in the file apply within seconds,
-  # without a restart.
+  # (option codes to omit), always-send (option codes to send even if not requested; by default
+  # [47], the relay data), server-ids (DUIDs of other servers that queries may name),
+  # max-connections, max-queries, data-timeout and active (false denies active leasequery). Changes
+  # to this list in the file apply within seconds, without a restart.
   # No default; an example:
   #requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::1", query-types: [ 3 ] } ]
 

@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -144,9 +143,7 @@ final class BesideKeaRun {
     List<Node> nodes = testbed.nodes();
     testbed
         .cluster()
-        .set(
-            "leasequery.requestors",
-            List.of(Map.of("from", RELAY_PREFIX + "/64", "always-send", List.of(47))))
+        .set("leasequery.requestors", List.of(RELAY_PREFIX + "/64"))
         .set("leasequery.proxies", List.of(Haproxy.SOURCE, KeaConfig.LOCAL_ADDRESS));
     nodes.forEach(Node::writeConfig); // these two options need no restart
     nodes.get(2).kill();

@@ -211,7 +211,7 @@ final class AccessControlTest {
     }
   }
 
-  // S-53, S-56: this hides all options that relays added.
+  // S-53, S-56: this hides all options that relays added, even if they are always sent.
   @Test
   void hiddenRelayData_isOmittedAndOptionsAreSent() throws IOException {
     store.feed(
@@ -225,7 +225,7 @@ final class AccessControlTest {
             RequestorRule.of("127.0.0.2"),
             new RequestorRule(
                 "127.0.0.1",
-                new QueryScope(Set.of(), List.of(), Set.of(), Set.of(47)),
+                new QueryScope(Set.of(), List.of(), Set.of(), Set.of(47), Set.of(47), Set.of()),
                 OptionalInt.empty(),
                 OptionalInt.empty(),
                 Optional.empty()));

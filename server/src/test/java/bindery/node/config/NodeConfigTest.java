@@ -99,7 +99,8 @@ final class NodeConfigTest {
     assertThat(configs).hasSize(3);
     assertThat(configs.get(0).identity().members()).hasSize(3);
     assertThat(configs.get(0).list(LeasequerySettings.REQUESTORS))
-        .contains(RequestorRule.of("127.0.0.1"));
+        .extracting(RequestorRule::from)
+        .contains("127.0.0.1");
     assertThat(configs.get(0).get(LeasequerySettings.LISTEN).getAddress().isLoopbackAddress())
         .isFalse();
     assertThat(configs.get(1).list(LeasequerySettings.REQUESTORS)).hasSize(4);

@@ -50,7 +50,10 @@ public final class BindingTableWriter extends BindingWriter {
       }
       table.row(cells);
     }
-    data.relayData().ifPresent(relay -> RelayDataFormatter.lines(relay).forEach(table::detail));
+    // Most servers send the relay data unrequested, which would add lines after every lease.
+    if (origin.query().wantsRelayData()) {
+      data.relayData().ifPresent(relay -> RelayDataFormatter.lines(relay).forEach(table::detail));
+    }
     if (!data.options().isEmpty()) {
       table.detail(data.options().stream().map(OptionFormatter::formatWithName).toList());
     }

@@ -177,6 +177,17 @@ final class QueryCommandTest {
   }
 
   @Test
+  void query_unrequestedRelayData_isOmittedFromTheTableOnly() throws IOException {
+    Function<LeaseQuery, List<MessageBuilder>> answer =
+        query -> List.of(reply(query).option(CLIENT_DATA, relayed()), done(query));
+
+    assertThat(runQuery(answer, "client", CLIENT).run().out())
+        .contains(CLIENT)
+        .doesNotContain("relayed by");
+    assertThat(runQuery(answer, "client", CLIENT, "-o", "json").run().out()).contains("relay_data");
+  }
+
+  @Test
   void query_withRelayData_printsItInBothFormats() throws IOException {
     Function<LeaseQuery, List<MessageBuilder>> answer =
         query -> List.of(reply(query).option(CLIENT_DATA, relayed()), done(query));

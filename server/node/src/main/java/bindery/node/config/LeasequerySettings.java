@@ -242,7 +242,8 @@ public final class LeasequerySettings {
               + QueryType.Assigned.CODE_MAX
               + "), links (names), relay-ids (allows only queries for these), hidden-options"
               + " (option codes to omit), always-send (option codes to send even if not"
-              + " requested), server-ids (DUIDs of other servers that queries may name),"
+              + " requested; by default [47], the relay data), server-ids (DUIDs of other servers"
+              + " that queries may name),"
               + " max-connections, max-queries, data-timeout and active"
               + " (false denies active leasequery). Changes to this list in the file apply within"
               + " seconds, without a restart.");

@@ -85,8 +85,7 @@ final class ConfigReloaderTest {
       write("'::1', '192.0.2.7'", 10);
       await().atMost(Duration.ofSeconds(60)).until(() -> !applied.isEmpty());
       await().atMost(Duration.ofSeconds(60)).until(() -> reloader.problem().isEmpty());
-      assertThat(applied)
-          .containsExactly(List.of(RequestorRule.of("::1"), RequestorRule.of("192.0.2.7")));
+      assertThat(applied).containsExactly(RequestorListParser.parse("::1,192.0.2.7"));
       assertThat(hasLogged("event=config_changed")).isFalse();
     }
   }

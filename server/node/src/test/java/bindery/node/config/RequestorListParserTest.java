@@ -20,10 +20,41 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class RequestorListParserTest {
+  private static RequestorRule unrestricted(String from, Integer... alwaysSent) {
+    return new RequestorRule(
+        from,
+        new QueryScope(Set.of(), List.of(), Set.of(), Set.of(), Set.of(alwaysSent), Set.of()),
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Optional.empty());
+  }
+
+  @Test
+  void parse_alwaysSend_defaultsToTheRelayData() {
+    assertThat(
+            RequestorListParser.parse(
+                """
+                ["::1", {from: "::2"}, {from: "::3", "always-send": []},
+                 {from: "::4", "always-send": [39]}]
+                """))
+        .containsExactly(
+            unrestricted("::1", 47),
+            unrestricted("::2", 47),
+            unrestricted("::3"),
+            unrestricted("::4", 39));
+  }
+
+  @Test
+  void parse_hiddenRelayData_isAcceptedWithoutAlwaysSend() {
+    assertThat(RequestorListParser.parse("[{from: \"::1\", \"hidden-options\": [47]}]"))
+        .singleElement()
+        .satisfies(rule -> assertThat(rule.scope().hiddenOptions()).containsExactly(47));
+  }
+
   @Test
   void parse_plainPrefixes_areUnrestricted() {
     assertThat(RequestorListParser.parse("::1, 192.0.2.0/24"))
-        .containsExactly(RequestorRule.of("::1"), RequestorRule.of("192.0.2.0/24"));
+        .containsExactly(unrestricted("::1", 47), unrestricted("192.0.2.0/24", 47));
   }
 
   @Test
@@ -47,14 +78,16 @@ final class RequestorListParserTest {
 
     assertThat(NodeConfig.load(Map.of(), Map.of(), file).list(LeasequerySettings.REQUESTORS))
         .containsExactly(
-            RequestorRule.of("::1"),
+            unrestricted("::1", 47),
             new RequestorRule(
                 "2001:db8:ff::/48",
                 new QueryScope(
                     Set.of(3, 5),
                     List.of("edge-1"),
                     Set.of(Duid.parse("0003000102005e1000aa")),
-                    Set.of(39)),
+                    Set.of(39),
+                    Set.of(47),
+                    Set.of()),
                 OptionalInt.of(2),
                 OptionalInt.of(3),
                 Optional.of(Duration.ofSeconds(60))));
@@ -81,6 +114,7 @@ final class RequestorListParserTest {
         "[{\"from\":\"::1\",\"max-queries\":0}] | max-queries: 0, too small",
         "[{\"from\":\"::1\",\"data-timeout\":\"soon\"}] | data-timeout",
         "[{\"from\":\"::1\",\"links\":\"a\"}] | links",
+        "[{\"from\":\"::1\",\"always-send\":47}] | always-send: 47 (expected a list such as [47], or []",
         "[7] | expected a prefix",
         "[{\"from\" | not a valid JSON array"
       })
