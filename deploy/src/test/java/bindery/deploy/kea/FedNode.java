@@ -102,7 +102,7 @@ public final class FedNode {
         .results()
         .collect(
             Collectors.toMap(
-                route -> DhcpLease.keyOf(route.group(1)),
+                route -> DhcpLease.keyOf(route.group(1).replace("/128", "")),
                 route -> route.group(2) + " " + route.group(3)));
   }
 

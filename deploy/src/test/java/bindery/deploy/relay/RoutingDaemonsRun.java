@@ -124,6 +124,8 @@ final class RoutingDaemonsRun {
   // A new client's prefix shows that the daemon has processed all earlier changes.
   private void awaitAllPrefixes() throws IOException {
     awaitKernelRoutes();
+    // The neighbor must get none of these host routes.
+    eventually(() -> assertThat(router.ip("route show proto 164").lines()).hasSameSizeAs(clients));
     connect(1, 1);
     neighbor.awaitPrefixes(clients.stream().map(Client::prefix).toList());
   }
@@ -146,6 +148,7 @@ final class RoutingDaemonsRun {
     for (Client client : granted) {
       String hop = hop(0, Router.linkAddress(client.port()), "fe80::" + client.number(), "");
       lines.add(relay.put(client.number(), client.prefix(), hop));
+      lines.add(relay.put(client.number(), "2001:db8:aa::" + client.number(), hop));
     }
     relay.feed(lines);
   }

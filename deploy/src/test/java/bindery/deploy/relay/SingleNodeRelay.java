@@ -104,11 +104,16 @@ final class SingleNodeRelay {
     cltt = System.currentTimeMillis() / 1_000;
   }
 
-  /** Returns a line that delegates a prefix; the relay nearest to the server comes first. */
-  String put(int client, String prefix, String... hops) {
-    return ("{\"op\":\"put\",\"client\":\"00030001%012x\",\"prefix\":\"%s\",\"iaid\":1,"
+  /** Returns a line that leases a prefix or address. The relay nearest to the server is first. */
+  String put(int client, String lease, String... hops) {
+    return ("{\"op\":\"put\",\"client\":\"00030001%012x\",\"%s\":\"%s\",\"iaid\":1,"
             + "\"preferred\":7200,\"valid\":7200,\"cltt\":%d,\"relays\":[%s]}")
-        .formatted(client, prefix, cltt, String.join(",", hops));
+        .formatted(
+            client,
+            lease.contains("/") ? "prefix" : "address",
+            lease,
+            cltt,
+            String.join(",", hops));
   }
 
   /** Returns a line that releases a prefix. */

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,13 +27,19 @@ final class CustomerSearch implements AnswerReceiver {
 
   private final RouteOptions options;
   private final BulkQueryRounds bulk;
+  private final BiPredicate<LeaseKey, ClientData> needsRoute;
   private final Map<LeaseKey, ClientData> leases = new LinkedHashMap<>();
   private CustomerKey customer;
   private @Nullable QueryResult result;
   private String server = "the server";
   private boolean isTruncated;
 
-  CustomerSearch(RouteOptions options, BulkQueryRounds bulk, CustomerKey customer) {
+  CustomerSearch(
+      RouteOptions options,
+      BulkQueryRounds bulk,
+      CustomerKey customer,
+      BiPredicate<LeaseKey, ClientData> needsRoute) {
+    this.needsRoute = needsRoute;
     this.options = options;
     this.bulk = bulk;
     this.customer = customer;
@@ -45,12 +52,15 @@ final class CustomerSearch implements AnswerReceiver {
 
   Finding run(Set<QuerySubject> subjects) throws InterruptedException {
     search(subjects);
-    if (!leases.isEmpty() && leases.keySet().stream().noneMatch(this::needsRoute)) {
-      // The operator knows the customer by its WAN address, and means its prefixes.
+    if (!leases.isEmpty()
+        && options.addresses() != AddressRouting.AS_PREFIXES
+        && leases.keySet().stream().noneMatch(lease -> lease.kind() == LeaseKey.Kind.PREFIX)) {
+      // The operator knows the customer by its WAN address, and also means its prefixes.
       customer = CustomerKey.of(leases.values().iterator().next().client());
       search(subjects);
     }
-    boolean hasAddress = leases.keySet().removeIf(lease -> !needsRoute(lease));
+    boolean hasAddress =
+        leases.entrySet().removeIf(lease -> !needsRoute.test(lease.getKey(), lease.getValue()));
     if (!leases.isEmpty()) {
       return Finding.passed(
           "%s has %s%s of client %s"
@@ -77,10 +87,6 @@ final class CustomerSearch implements AnswerReceiver {
         server + " has no current lease for " + customer,
         "Look for the lease in the DHCPv6 server. If it has none, check the customer's line and the"
             + " relay program. If it has one, run bindery health: usually a feeder has stopped.");
-  }
-
-  private boolean needsRoute(LeaseKey lease) {
-    return options.routesAddresses() || lease.kind() == LeaseKey.Kind.PREFIX;
   }
 
   private void search(Set<QuerySubject> subjects) throws InterruptedException {

@@ -46,6 +46,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The claims that stay in this way add up, and the next answer of a node lacks them all. So the
  * remove limit is applied to the fallback server's answer that first omits them, and not again.
+ *
+ * <p>A leased address is claimed as a prefix of length 128, even while a connected route leads to
+ * it. So its host route follows the interfaces without a new query.
  */
 final class DelegationTable {
   /** The number of prefixes that are stored beyond the route limit. */
@@ -56,7 +59,6 @@ final class DelegationTable {
   private final RoutePlan plan;
   private final RouteCalculator calculator;
   private final List<Duid> relayIds;
-  private final boolean routesAddresses;
   private final IntSupplier seconds;
   private final InstantSource wallClock;
   private final PortChecks checks;
@@ -78,7 +80,13 @@ final class DelegationTable {
 
   private final AmbiguousPorts ambiguities = new AmbiguousPorts();
 
+  // The global addresses of the relays through which prefixes are routed. Linux refuses a route
+  // whose next hop has a host route through a gateway.
+  private final Set<Ipv6Address> relayNextHops = new HashSet<>();
+
   private Map<Target, Change> changes = new HashMap<>();
+  private int separateCount; // the latest claims that are isSeparate
+  private boolean hasAddressOverflow;
   private boolean isInRound;
   private boolean hasDroppedChanges;
   private int round;
@@ -135,22 +143,16 @@ final class DelegationTable {
   /** The last change of a prefix during a round; see {@link #isOutdated}. */
   private record Change(long holder, boolean isDecisive) {}
 
-  /**
-   * Creates an empty table for this host's relay-IDs, on the clock of the plan.
-   *
-   * @param routesAddresses whether leased addresses count as prefixes of length 128
-   */
+  /** Creates an empty table for this host's relay-IDs, on the clock of the plan. */
   DelegationTable(
       RoutePlan plan,
       RouteCalculator calculator,
       List<Duid> relayIds,
-      boolean routesAddresses,
       IntSupplier seconds,
       InstantSource wallClock) {
     this.plan = plan;
     this.calculator = calculator;
     this.relayIds = relayIds;
-    this.routesAddresses = routesAddresses;
     this.seconds = seconds;
     this.wallClock = wallClock;
     checks = new PortChecks(plan, seconds);
@@ -173,8 +175,38 @@ final class DelegationTable {
 
   private List<LeaseOption> prefixes(ClientData data) {
     return data.leases().stream()
-        .filter(lease -> routesAddresses || lease.key().kind() == LeaseKey.Kind.PREFIX)
+        .filter(
+            lease ->
+                plan.addresses() != AddressRouting.OFF
+                    || lease.key().kind() == LeaseKey.Kind.PREFIX)
         .toList();
+  }
+
+  private boolean isSeparate(LeaseKey lease) {
+    return lease.kind() != LeaseKey.Kind.PREFIX && plan.addresses() == AddressRouting.SEPARATE;
+  }
+
+  private boolean isSeparate(@Nullable Claim claim) {
+    return claim != null && claim.isAddress() && plan.addresses() == AddressRouting.SEPARATE;
+  }
+
+  /** Returns whether {@code --explain} must find a route for this lease. */
+  boolean wantsRoute(LeaseKey lease, ClientData data) {
+    if (!isSeparate(lease)) {
+      return lease.kind() == LeaseKey.Kind.PREFIX || plan.addresses() == AddressRouting.AS_PREFIXES;
+    }
+    int now = seconds.getAsInt();
+    ClientLocation location = ClientLocation.of(data, relayIds, now);
+    RouteCalculator.Result result =
+        calculator.compute(lease.prefix(), Long.MAX_VALUE, location, List.of(), now);
+    return !(result instanceof RouteCalculator.Skipped)
+        && needsHostRoute(lease.prefix().address(), result);
+  }
+
+  private boolean needsHostRoute(Ipv6Address address, RouteCalculator.Result result) {
+    return calculator.needsHostRoute(address, result)
+        && (plan.addresses() == AddressRouting.AS_PREFIXES
+            || (calculator.isHarmless(address, result) && !relayNextHops.contains(address)));
   }
 
   void retain(Set<QuerySubject> subjects) {
@@ -245,7 +277,7 @@ final class DelegationTable {
         prefix ->
             droppedByFallback.contains(prefix)
                 || !Objects.requireNonNull(claims.get(prefix)).isFromFallback());
-    if (!plan.exceedsRemoveLimit(dropped.size())) {
+    if (!plan.exceedsRemoveLimit(dropped.size(), /* ofAddresses= */ false)) {
       droppedByFallback.addAll(dropped);
     }
   }
@@ -265,7 +297,7 @@ final class DelegationTable {
     if (!subjects.isEmpty()) {
       claims.forEach(
           (prefix, claim) -> {
-            if (isOmitted(claim) && subjects.contains(claim.subject())) {
+            if (isOmitted(claim) && !isSeparate(claim) && subjects.contains(claim.subject())) {
               omitted.add(prefix);
             }
           });
@@ -417,8 +449,14 @@ final class DelegationTable {
       }
       return;
     }
-    if (latest == null && claims.size() >= plan.capacity() + SKIPPED_MAX) {
-      skipped.report(prefix, routeLimitReason());
+    boolean isSeparate = isSeparate(lease.key());
+    int count = isSeparate ? separateCount : claims.size() - separateCount;
+    if (latest == null && count >= plan.capacity(isSeparate) + SKIPPED_MAX) {
+      if (isSeparate) {
+        hasAddressOverflow |= wantsRoute(lease.key(), data);
+      } else {
+        skipped.report(prefix, routeLimitReason());
+      }
       return;
     }
     int now = seconds.getAsInt();
@@ -480,7 +518,7 @@ final class DelegationTable {
         if (rest == null) {
           unclaimed.add(entry.getKey());
         } else {
-          entry.setValue(rest);
+          count(entry.setValue(rest), rest);
           updatePlan(entry.getKey(), rest);
         }
       }
@@ -489,13 +527,17 @@ final class DelegationTable {
   }
 
   private void store(Ipv6Prefix prefix, Claim latest) {
-    claims.put(prefix, latest);
+    count(claims.put(prefix, latest), latest);
     lengths.add(prefix);
     updatePlan(prefix, latest);
   }
 
+  private void count(@Nullable Claim removed, @Nullable Claim added) {
+    separateCount += (isSeparate(added) ? 1 : 0) - (isSeparate(removed) ? 1 : 0);
+  }
+
   private void removeClaims(Ipv6Prefix prefix) {
-    claims.remove(prefix);
+    count(claims.remove(prefix), null);
     droppedByFallback.remove(prefix);
     clearStatus(prefix);
   }
@@ -531,7 +573,7 @@ final class DelegationTable {
   // Never returns an undecided result. Returns null for an address that needs no host route.
   private RouteCalculator.@Nullable Result resolve(Ipv6Prefix prefix, Claim claim, int now) {
     RouteCalculator.Result result = compute(prefix, claim, now);
-    if (claim.isAddress() && !calculator.needsHostRoute(prefix.address(), result)) {
+    if (claim.isAddress() && !needsHostRoute(prefix.address(), result)) {
       return null;
     }
     if (result instanceof RouteCalculator.Undecided undecided) {
@@ -564,6 +606,10 @@ final class DelegationTable {
       plan.remove(prefix);
       return;
     }
+    if (isSeparate(claim)) {
+      updateAddress(prefix, claim, result, now);
+      return;
+    }
     checks
         .doubt(prefix)
         .ifPresentOrElse(
@@ -574,6 +620,9 @@ final class DelegationTable {
       uncertain.remove(prefix);
     }
     if (result instanceof RouteCalculator.Routed routed) {
+      if (!claim.location().hops().isEmpty()) {
+        protectNextHop(routed.route().nextHop());
+      }
       if (plan.put(routed.route(), Expiry.lifetime(routed.expiry(), now))) {
         skipped.remove(prefix);
       } else {
@@ -590,9 +639,31 @@ final class DelegationTable {
     }
   }
 
+  // An address without a route causes no warning, because it may be reachable in another way.
+  private void updateAddress(
+      Ipv6Prefix address, Claim claim, RouteCalculator.Result result, int now) {
+    if (result instanceof RouteCalculator.Routed routed) {
+      hasAddressOverflow |=
+          !plan.put(routed.route(), Expiry.lifetime(routed.expiry(), now), /* isAddress= */ true);
+    } else if (!(result instanceof RouteCalculator.Skipped none
+        && none.cause() == SkipCause.NO_NEXT_HOP
+        && plan.keepAdopted(address, Expiry.lifetime(claim.expiry(), now)))) {
+      plan.remove(address);
+    }
+  }
+
+  private void protectNextHop(Ipv6Address nextHop) {
+    if (!nextHop.isLinkLocal() && relayNextHops.add(nextHop)) {
+      Ipv6Prefix address = new Ipv6Prefix(nextHop, 128);
+      if (isSeparate(claims.get(address))) {
+        plan.remove(address);
+      }
+    }
+  }
+
   private String routeLimitReason() {
     return "the limit of "
-        + Plural.of(plan.capacity(), "route")
+        + Plural.of(plan.capacity(/* ofAddresses= */ false), "route")
         + " is reached; raise --routes-max";
   }
 
@@ -600,6 +671,7 @@ final class DelegationTable {
   void recompute() {
     int now = seconds.getAsInt();
     removeAll((prefix, claim) -> claim.expiry() <= now, plan::remove);
+    relayNextHops.clear();
     claims.forEach(this::updatePlan);
   }
 
@@ -659,6 +731,13 @@ final class DelegationTable {
     Set<QuerySubject> taken = Set.copyOf(inconsistent);
     inconsistent.clear();
     return taken;
+  }
+
+  /** Returns whether an address got no route because of the route limit since the last call. */
+  boolean takeAddressOverflow() {
+    boolean had = hasAddressOverflow;
+    hasAddressOverflow = false;
+    return had;
   }
 
   /** Returns how many delegated prefixes get no route. */

@@ -6,6 +6,7 @@ import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.KernelRoute;
 import bindery.routes.kernel.Route;
+import bindery.routes.kernel.RouteChange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -57,7 +58,7 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
   @Override
   public void accept(KernelRoute route) {
     if (isOwn.test(route)) {
-      ownCount++;
+      ownCount += route.metric() == RouteChange.METRIC ? 1 : 0; // Addresses have their own limit.
       clientPorts.add(route.route().device());
     }
     // The kernel lists an expired route until its garbage collection runs, but does not use it.

@@ -122,11 +122,12 @@ final class KernelRouteSync {
 
   /** Returns how many installed routes the listing lacks. */
   private int listOwnRoutes() throws IOException {
-    int before = plan.stats().routes();
+    RoutePlan.Stats before = plan.stats();
     schedule.beginListing();
     reader.readOwn();
     schedule.endListing();
-    return before - plan.stats().routes();
+    RoutePlan.Stats after = plan.stats();
+    return before.routes() + before.addresses() - after.routes() - after.addresses();
   }
 
   /** Adds the routes again that may be lost, and returns how many of them the kernel had lost. */

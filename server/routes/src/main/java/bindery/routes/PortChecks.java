@@ -31,8 +31,12 @@ final class PortChecks {
 
   // Each answer gives a slightly different time for the same exchange.
   private static final int SAME_EXCHANGE_SECONDS = 3;
+
+  // After a reboot, all probes are due at once. Those of addresses must not delay the prefixes.
   private static final Comparator<Entry> BY_DUE_TIME =
-      Comparator.<Entry>comparingInt(entry -> entry.due).thenComparing(entry -> entry.prefix);
+      Comparator.<Entry>comparingInt(entry -> entry.due)
+          .thenComparing(entry -> entry.prefix.length() == 128)
+          .thenComparing(entry -> entry.prefix);
 
   private final RoutePlan plan;
   private final IntSupplier seconds;

@@ -209,6 +209,32 @@ public final class RouteCalculator {
     return connected.isEmpty() || !holder.map(host::portOf).equals(connected);
   }
 
+  /**
+   * Returns whether a host route is safe to install although the operator has not asked for it. The
+   * address may be reachable without it, so these routes are not:
+   *
+   * <ul>
+   *   <li>A route to a global next hop. That is either the address itself, or another router, whose
+   *       link a routing protocol may reach on several paths.
+   *   <li>A route to a port that is down, and so may have lost its network only for a moment. A
+   *       partner router may deliver the traffic meanwhile.
+   *   <li>A route that overrides a connected route because of a port name that is in doubt.
+   * </ul>
+   */
+  boolean isHarmless(Ipv6Address address, Result result) {
+    InterfaceSnapshot host = interfaces.get();
+    if (result instanceof Undecided undecided) {
+      InterfaceChooser.Unverified evidence = undecided.evidence();
+      return !host.isDown(evidence.identified())
+          && !(evidence.isName() && host.connectedPort(address).isPresent());
+    }
+    return !(result instanceof Routed routed)
+        || (routed.route().nextHop().isLinkLocal()
+            && host.findByName(routed.route().device())
+                .filter(port -> !host.isDown(port))
+                .isPresent());
+  }
+
   /** Returns whether this service is responsible for the table that a kernel route is in. */
   boolean isInManagedTable(Route route) {
     return table.isPresent()

@@ -53,12 +53,7 @@ public final class RouteExplainer {
     plan = RoutePlan.of(options, calculator, seconds);
     table =
         new DelegationTable(
-            plan,
-            calculator,
-            options.scope().relays(),
-            options.routesAddresses(),
-            seconds,
-            InstantSource.system());
+            plan, calculator, options.scope().relays(), seconds, InstantSource.system());
   }
 
   /**
@@ -70,7 +65,7 @@ public final class RouteExplainer {
     var unused = interfaces.refresh();
     try (BulkQueryRounds bulk =
         new BulkQueryRounds(options.servers(), options.client(), options.scope())) {
-      CustomerSearch search = new CustomerSearch(options, bulk, customer);
+      CustomerSearch search = new CustomerSearch(options, bulk, customer, table::wantsRoute);
       if (!print(1, search.run(options.scope().subjects(interfaces.get(), options.device())))) {
         return false;
       }

@@ -24,6 +24,11 @@ final class RouteMetrics {
         "Routes to delegated prefixes that are installed in the kernel.",
         () -> plan.stats().routes());
     metrics.gauge(
+        "addresses",
+        "Host routes to leased addresses that are installed in the kernel. With --addresses, they"
+            + " count as routes to prefixes instead.",
+        () -> plan.stats().addresses());
+    metrics.gauge(
         "wanted",
         "Routes to delegated prefixes that should be installed in the kernel.",
         () -> plan.stats().wanted());

@@ -19,12 +19,12 @@ import java.util.OptionalLong;
  * @param device the interface of all clients; empty to determine it from their link-addresses
  * @param table the routing table of all routes; empty for the table of each interface's VRF
  * @param rules which prefixes may have a route
- * @param routesAddresses whether leased addresses get host routes where they need one
+ * @param addresses how leased addresses get host routes
  * @param protocol the routing protocol number, {@value #PROTOCOL_MIN}..255; nothing else on this
  *     host may use it
  * @param pollInterval the interval for polling servers without a subscription, 1 s..1 day
  * @param removeLimitPermille the share of all routes that one answer may remove, 0..1000
- * @param routesMax the maximum number of routes, 1..1,000,000
+ * @param routesMax the maximum number of routes to prefixes, 1..1,000,000
  * @param http the listen address for metrics; empty for none
  */
 public record RouteOptions(
@@ -34,7 +34,7 @@ public record RouteOptions(
     Optional<String> device,
     OptionalLong table,
     RouteRules rules,
-    boolean routesAddresses,
+    AddressRouting addresses,
     int protocol,
     Duration pollInterval,
     int removeLimitPermille,

@@ -29,6 +29,8 @@ import java.util.function.Predicate;
  *   <li>Neither a refusal nor a listing proves that a route is absent. So the end of a lease
  *       removes every route that the kernel was ever sent, or was seen to have.
  *   <li>No route is installed beside a foreign route for the same prefix in the same table.
+ *   <li>The routes to addresses of {@link AddressRouting#SEPARATE} have their own route limit and
+ *       remove limit, so they never decide about the route to a prefix.
  * </ul>
  *
  * <p>Thread-safe. Times are seconds on the clock given to the constructor.
@@ -51,6 +53,9 @@ public final class RoutePlan {
   // Linux caps the expiry that it reports at 2^31 hundredths of a second.
   private static final int KERNEL_EXPIRY_MAX = 21_474_000;
 
+  // A lease needs about 500 bytes, and more while its port is probed.
+  private static final int HEAP_BYTES_PER_LEASE = 1_024;
+
   // Row flags.
   private static final int CLAIMED = 1; // a server reports the prefix
   private static final int ENDED = 2;
@@ -67,9 +72,12 @@ public final class RoutePlan {
       2_048; // the kernel may have the route, even if not INSTALLED
   private static final int DOUBTED = 4_096; // INSTALLED, but a refused check may have found it lost
   private static final int FAILING = 8_192; // REFUSED, or the result of the retry is not known yet
+  private static final int ADDRESS = 16_384; // a route of AddressRouting.SEPARATE
 
   private final int protocol;
   private final int routesMax;
+  private final AddressRouting addresses;
+  private final int addressesMax;
   private final int removeLimitPermille;
   private final Predicate<Route> isManaged;
   private final IntSupplier seconds;
@@ -78,10 +86,13 @@ public final class RoutePlan {
 
   @GuardedBy("this") private final PrefixLengths lengths = new PrefixLengths();
 
+  // The number of ADDRESS rows.
+  @GuardedBy("this") private int addressCount;
+
   @GuardedBy("this") private boolean hasNewClaims;
 
-  // Routes of this program that are in the wrong routing table.
-  @GuardedBy("this") private final Deque<Route> misplaced = new ArrayDeque<>();
+  // Removes this program's routes that have the wrong routing table or protocol number.
+  @GuardedBy("this") private final Deque<RouteChange> misplaced = new ArrayDeque<>();
 
   @GuardedBy("this") private ForeignRouteScan foreign = new ForeignRouteScan();
 
@@ -94,6 +105,8 @@ public final class RoutePlan {
 
   @GuardedBy("this") private int heldBack;
 
+  @GuardedBy("this") private boolean hasHeldRoutes;
+
   @GuardedBy("this") private long added;
 
   @GuardedBy("this") private long replaced;
@@ -103,9 +116,11 @@ public final class RoutePlan {
   @GuardedBy("this") private long refused;
 
   /**
-   * Statistics for metrics and the log. The last four are totals since startup.
+   * Statistics for metrics and the log. The last four are totals since startup. Only they and
+   * {@code addresses} include the routes of {@link AddressRouting#SEPARATE}.
    *
    * @param routes routes known to be in the kernel; never those that are failing
+   * @param addresses routes to addresses that are known to be in the kernel
    * @param wanted routes that the kernel should have
    * @param conflicts prefixes with a foreign route that points elsewhere
    * @param failing routes whose addition or replacement the kernel refused, until a retry succeeds
@@ -115,6 +130,7 @@ public final class RoutePlan {
    */
   record Stats(
       int routes,
+      int addresses,
       int wanted,
       int conflicts,
       int failing,
@@ -129,6 +145,7 @@ public final class RoutePlan {
    *
    * @param protocol the routing protocol number of this program's routes
    * @param routesMax the maximum number of routes; further prefixes are skipped
+   * @param addressesMax the maximum number of further routes of {@link AddressRouting#SEPARATE}
    * @param removeLimitPermille the share of all routes that a full answer may remove
    * @param isManaged whether a kernel route is in a table that this program manages
    * @param seconds a monotonic clock that starts at 0
@@ -136,12 +153,16 @@ public final class RoutePlan {
   public RoutePlan(
       int protocol,
       int routesMax,
+      AddressRouting addresses,
+      int addressesMax,
       int removeLimitPermille,
       Predicate<Route> isManaged,
       IntSupplier seconds) {
     this.isManaged = isManaged;
     this.protocol = protocol;
     this.routesMax = routesMax;
+    this.addresses = addresses;
+    this.addressesMax = addressesMax;
     this.removeLimitPermille = removeLimitPermille;
     this.seconds = seconds;
   }
@@ -151,9 +172,19 @@ public final class RoutePlan {
     return new RoutePlan(
         options.protocol(),
         options.routesMax(),
+        options.addresses(),
+        addressesMax(options.routesMax(), Runtime.getRuntime().maxMemory()),
         options.removeLimitPermille(),
         calculator::isInManagedTable,
         seconds);
+  }
+
+  /**
+   * Returns the route limit for addresses. They get only the heap that the prefixes cannot need,
+   * because a service that runs out of memory updates no route.
+   */
+  static int addressesMax(int routesMax, long heapBytes) {
+    return (int) Math.max(0, Math.min(routesMax, heapBytes / HEAP_BYTES_PER_LEASE - routesMax));
   }
 
   private int expiryOf(long lifetime) {
@@ -162,25 +193,65 @@ public final class RoutePlan {
         : (int) Math.min(seconds.getAsInt() + lifetime, NEVER - 1);
   }
 
-  int capacity() {
-    return routesMax;
+  /** Returns the route limit for addresses or for prefixes. */
+  int capacity(boolean ofAddresses) {
+    return ofAddresses ? addressesMax : routesMax;
   }
 
-  /** Adds or updates a route; returns false if the route limit is reached. */
-  public synchronized boolean put(Route route, long validLifetime) {
+  AddressRouting addresses() {
+    return addresses;
+  }
+
+  @GuardedBy("this") private boolean isFull(boolean isAddress) {
+    return (isAddress ? addressCount : table.size() - addressCount) >= capacity(isAddress);
+  }
+
+  @GuardedBy("this") private boolean isAddress(int row) {
+    return table.hasFlag(row, ADDRESS);
+  }
+
+  @GuardedBy("this") private int addRow(Route route, boolean isAddress) {
+    int row = table.add(route.prefix());
+    table.setTarget(row, route);
+    if (isAddress) {
+      table.setFlags(row, ADDRESS);
+      addressCount++;
+    }
+    return row;
+  }
+
+  @GuardedBy("this") private void removeRow(int row) {
+    addressCount -= isAddress(row) ? 1 : 0;
+    table.remove(row);
+  }
+
+  private static RouteChange removal(Route route, boolean isAddress) {
+    return new RouteChange(RouteChange.Kind.REMOVE, route, 0, isAddress);
+  }
+
+  /** Adds or updates the route to a prefix; returns false if the route limit is reached. */
+  public boolean put(Route route, long validLifetime) {
+    return put(route, validLifetime, /* isAddress= */ false);
+  }
+
+  /** Adds or updates a route; returns false if the route limit of its kind is reached. */
+  synchronized boolean put(Route route, long validLifetime, boolean isAddress) {
     int row = table.find(route.prefix());
-    if (row < 0) {
-      if (table.size() >= routesMax) {
+    if (row < 0 || isAddress(row) != isAddress) {
+      if (isFull(isAddress)) {
         return false;
       }
-      row = table.add(route.prefix());
-      table.setTarget(row, route);
+      if (row >= 0) { // --addresses has changed since the earlier run.
+        misplaced.add(removal(table.route(row), !isAddress));
+        removeRow(row);
+      }
+      row = addRow(route, isAddress);
       table.setExpiry(row, expiryOf(validLifetime));
       checkForeign(row, route);
     } else if (!table.hasSameTarget(row, route)) {
       if (table.table(row) != route.table()) {
         if (table.hasFlag(row, SUBMITTED)) {
-          misplaced.add(table.route(row));
+          misplaced.add(removal(table.route(row), isAddress));
         }
         table.clearFlags(row, INSTALLED | SUBMITTED | FOREIGN);
         checkForeign(row, route);
@@ -276,34 +347,39 @@ public final class RoutePlan {
    * Removes the routes that complete answers lack, unless they are too many.
    *
    * @param isCovered whether the answers cover all clients behind an interface
-   * @return how many routes are held back; 0 if none is
+   * @return how many routes to prefixes are held back; 0 if none is
    */
   synchronized int removeMissing(Predicate<String> isCovered) {
     int now = seconds.getAsInt();
-    int missing = 0;
+    int missingPrefixes = 0;
+    int missingAddresses = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      missing += isLive(row, now) && isMissing(row, isCovered) ? 1 : 0;
+      if (isLive(row, now) && isMissing(row, isCovered)) {
+        missingPrefixes += isAddress(row) ? 0 : 1;
+        missingAddresses += isAddress(row) ? 1 : 0;
+      }
     }
-    boolean exceedsLimit = exceedsRemoveLimit(missing);
+    boolean holdsPrefixes = exceedsRemoveLimit(missingPrefixes, /* ofAddresses= */ false);
+    boolean holdsAddresses = exceedsRemoveLimit(missingAddresses, /* ofAddresses= */ true);
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
       table.clearFlags(row, HELD);
       if (isMissing(row, isCovered)) {
-        table.setFlags(row, exceedsLimit ? HELD : ENDED);
+        table.setFlags(row, (isAddress(row) ? holdsAddresses : holdsPrefixes) ? HELD : ENDED);
       }
     }
     endShadowingRoutes(now);
     return heldBack;
   }
 
-  /** Returns whether one answer may not remove this many routes. */
-  synchronized boolean exceedsRemoveLimit(int count) {
+  /** Returns whether one answer may not remove this many routes of one kind. */
+  synchronized boolean exceedsRemoveLimit(int count, boolean ofAddresses) {
     if (count <= REMOVALS_ALWAYS_ALLOWED) {
       return false;
     }
     int now = seconds.getAsInt();
     long live = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      live += isLive(row, now) ? 1 : 0;
+      live += isLive(row, now) && isAddress(row) == ofAddresses ? 1 : 0;
     }
     return count * 1_000L > live * removeLimitPermille;
   }
@@ -317,6 +393,7 @@ public final class RoutePlan {
   @GuardedBy("this") private void endShadowingRoutes(int now) {
     CompactRouteMap rows = table;
     hasNewClaims = false;
+    hasHeldRoutes = false;
     heldBack = 0;
     for (int row = rows.next(-1); row >= 0; row = rows.next(row)) {
       if (rows.hasFlag(row, HELD) && !rows.hasFlag(row, ENDED) && rows.expiry(row) > now) {
@@ -325,7 +402,8 @@ public final class RoutePlan {
             rows.prefix(row), outer -> isReported(rows, outer, routingTable))) {
           rows.setFlags(row, ENDED);
         } else {
-          heldBack++;
+          hasHeldRoutes = true;
+          heldBack += isAddress(row) ? 0 : 1;
         }
       }
     }
@@ -366,7 +444,12 @@ public final class RoutePlan {
   }
 
   boolean isOwn(KernelRoute route) {
-    return route.protocol() == protocol && route.metric() == RouteChange.METRIC;
+    return isOwn(route, /* isAddress= */ false) || isOwn(route, /* isAddress= */ true);
+  }
+
+  private boolean isOwn(KernelRoute route, boolean isAddress) {
+    return route.protocol() == RouteChange.protocol(protocol, isAddress)
+        && route.metric() == RouteChange.metric(protocol, isAddress);
   }
 
   /** Returns whether the plan has a route with the same prefix and table. */
@@ -401,10 +484,10 @@ public final class RoutePlan {
     }
     scan.routes().add(kernelRoute.route());
     int row = findInTable(kernelRoute.route());
-    if (row >= 0 && !table.hasSameTarget(row, kernelRoute.route())) {
+    if (row >= 0 && !isAddress(row) && !table.hasSameTarget(row, kernelRoute.route())) {
       scan.addConflict(kernelRoute);
     }
-    if (row >= 0 && kernelRoute.metric() == RouteChange.METRIC) {
+    if (row >= 0 && kernelRoute.metric() == RouteChange.metric(protocol, isAddress(row))) {
       // It has replaced this program's route, and a renewal must not overwrite it.
       table.clearFlags(row, INSTALLED);
       table.setFlags(row, FOREIGN);
@@ -457,7 +540,9 @@ public final class RoutePlan {
           && table.hasFlag(row, INSTALLED)
           && !table.hasFlag(row, STALE | ENDED)
           && table.expiry(row) > now) {
-        checks.add(new RouteChange(RouteChange.Kind.ADD, table.route(row), secondsLeft(row, now)));
+        checks.add(
+            new RouteChange(
+                RouteChange.Kind.ADD, table.route(row), secondsLeft(row, now), isAddress(row)));
       }
       table.clearFlags(row, IN_CHECK);
     }
@@ -494,9 +579,11 @@ public final class RoutePlan {
     }
     Route route = kernelRoute.route();
     int row = table.find(route.prefix());
-    if (row >= 0 && table.table(row) != route.table()) {
+    boolean isAddress = isOwn(kernelRoute, /* isAddress= */ true);
+    if ((row >= 0 && (table.table(row) != route.table() || isAddress(row) != isAddress))
+        || (isAddress && addresses == AddressRouting.OFF)) {
       if (isManaged.test(route)) {
-        misplaced.add(route);
+        misplaced.add(removal(route, isAddress));
       }
       return;
     }
@@ -505,11 +592,10 @@ public final class RoutePlan {
             ? NEVER
             : expiryOf(Math.max(0, kernelRoute.expires()));
     if (row < 0) {
-      if (route.prefix().length() == 0 || table.size() >= routesMax || !isManaged.test(route)) {
+      if (route.prefix().length() == 0 || isFull(isAddress) || !isManaged.test(route)) {
         return;
       }
-      row = table.add(route.prefix());
-      table.setTarget(row, route);
+      row = addRow(route, isAddress);
       table.setExpiry(row, expiry);
       table.setFlags(row, ADOPTED);
     } else if (!table.hasSameTarget(row, route) || expiryDiffers(expiry, table.expiry(row))) {
@@ -552,21 +638,21 @@ public final class RoutePlan {
    */
   public synchronized List<RouteChange> takeChanges(int count) {
     int now = seconds.getAsInt();
-    if (heldBack > 0 && hasNewClaims) {
+    if (hasHeldRoutes && hasNewClaims) {
       endShadowingRoutes(now);
     }
     List<RouteChange> changes = new ArrayList<>();
     while (changes.size() < count && !misplaced.isEmpty()) {
-      changes.add(new RouteChange(RouteChange.Kind.REMOVE, misplaced.remove(), 0));
+      changes.add(misplaced.remove());
       removed++;
     }
     for (int row = table.next(-1); row >= 0 && changes.size() < count; row = table.next(row)) {
       if (table.hasFlag(row, ENDED) || table.expiry(row) <= now) {
         if (table.hasFlag(row, SUBMITTED)) {
-          changes.add(new RouteChange(RouteChange.Kind.REMOVE, table.route(row), 0));
+          changes.add(removal(table.route(row), isAddress(row)));
           removed++;
         }
-        table.remove(row);
+        removeRow(row);
       } else if (!table.hasFlag(row, REFUSED)
           && (table.hasFlag(row, INSTALLED)
               ? table.hasFlag(row, STALE)
@@ -592,7 +678,8 @@ public final class RoutePlan {
     return new RouteChange(
         isInstalled ? RouteChange.Kind.REPLACE : RouteChange.Kind.ADD,
         table.route(row),
-        secondsLeft(row, now));
+        secondsLeft(row, now),
+        isAddress(row));
   }
 
   /**
@@ -664,14 +751,21 @@ public final class RoutePlan {
 
   synchronized Stats stats() {
     int installed = 0;
+    int installedAddresses = 0;
     int failing = 0;
     for (int row = table.next(-1); row >= 0; row = table.next(row)) {
-      installed += table.hasFlag(row, INSTALLED) && !table.hasFlag(row, FAILING | DOUBTED) ? 1 : 0;
-      failing += table.hasFlag(row, FAILING) ? 1 : 0;
+      boolean isInstalled = table.hasFlag(row, INSTALLED) && !table.hasFlag(row, FAILING | DOUBTED);
+      if (isAddress(row)) {
+        installedAddresses += isInstalled ? 1 : 0;
+      } else {
+        installed += isInstalled ? 1 : 0;
+        failing += table.hasFlag(row, FAILING) ? 1 : 0;
+      }
     }
     return new Stats(
         installed,
-        table.size(),
+        installedAddresses,
+        table.size() - addressCount,
         foreign.conflictCount(),
         failing,
         heldBack,

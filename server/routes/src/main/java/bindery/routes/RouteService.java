@@ -76,12 +76,7 @@ public final class RouteService implements AutoCloseable {
         new DelegationTracker(
             plan,
             new DelegationTable(
-                plan,
-                calculator,
-                options.scope().relays(),
-                options.routesAddresses(),
-                seconds,
-                InstantSource.system()),
+                plan, calculator, options.scope().relays(), seconds, InstantSource.system()),
             this::wake,
             nanos);
     delegationSync = new DelegationSync(options, interfaces, delegations, nanos);
@@ -147,14 +142,15 @@ public final class RouteService implements AutoCloseable {
         RoutePlan.Stats stats = plan.stats();
         LOG.info(
             "event=routes_complete routes={} added={} replaced={} removed={} left_out={}"
-                + " applied the first answer after startup or an outage to the kernel (routes:"
+                + " addresses={} applied the first answer after startup or an outage to the kernel (routes:"
                 + " installed now; added, replaced, removed: totals since startup; left_out:"
-                + " delegated prefixes without a route)",
+                + " delegated prefixes without a route; addresses: further routes to leased addresses)",
             stats.routes(),
             stats.added(),
             stats.replaced(),
             stats.removed(),
-            delegations.skippedCount());
+            delegations.skippedCount(),
+            stats.addresses());
       }
       long waitNanos = seen != reported && !isComplete ? deadline - System.nanoTime() : TICK_NANOS;
       if (changed.tryAcquire(Math.min(waitNanos, TICK_NANOS), TimeUnit.NANOSECONDS)) {

@@ -191,7 +191,7 @@ final class DelegationTableTest {
 
   @Test
   void prefix_beyondTheLimitOfSkippedOnes_isStillReported() {
-    for (int i = 0; i < relay.plan.capacity() + DelegationTable.SKIPPED_MAX; i++) {
+    for (int i = 0; i < relay.plan.capacity(false) + DelegationTable.SKIPPED_MAX; i++) {
       table.onChange(A, on(A, 1, "3fff:1:%x::/56".formatted(i)));
     }
     assertThat(table.takeUnreported()).isNotEmpty();
@@ -393,7 +393,8 @@ final class DelegationTableTest {
   @Test
   void heldRoute_withoutNewRelayData_staysOnlyForItsOwnClient() {
     RoutePipelineFixture router =
-        new RoutePipelineFixture(100, false, 100, port("eth1", 1, "2001:db8:a::1/64"));
+        new RoutePipelineFixture(
+            100, AddressRouting.SEPARATE, 100, port("eth1", 1, "2001:db8:a::1/64"));
     router.table.beginRound();
     for (int i = 1; i <= 30; i++) {
       router.table.onAnswer(A, on(A, i, "3fff:" + i + "::/56"), false);
@@ -435,7 +436,8 @@ final class DelegationTableTest {
   /** A node reports 100 prefixes, then Kea these numbers of them, and then the node the last. */
   private static int routesAfterFallback(int... counts) {
     RoutePipelineFixture router =
-        new RoutePipelineFixture(100, false, 100, port("eth1", 1, "2001:db8:a::1/64"));
+        new RoutePipelineFixture(
+            100, AddressRouting.SEPARATE, 100, port("eth1", 1, "2001:db8:a::1/64"));
     for (int poll = -1; poll <= counts.length; poll++) {
       boolean isKea = poll >= 0 && poll < counts.length;
       int count = poll < 0 ? 100 : counts[Math.min(poll, counts.length - 1)];
@@ -478,7 +480,7 @@ final class DelegationTableTest {
   @Test
   void address_hasAHostRouteOnlyWhileNoConnectedRouteLeadsToItsClient() {
     HostInterface own = port("eth1", 1, "2001:db8:a::1/64");
-    RoutePipelineFixture router = new RoutePipelineFixture(9, true, own);
+    RoutePipelineFixture router = new RoutePipelineFixture(9, AddressRouting.AS_PREFIXES, own);
     ClientData data =
         relayed(
             1,

@@ -104,7 +104,11 @@ public final class FakeKernelRoutes implements KernelRoutes {
   @Override
   public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
     ownReadCount++;
-    list().stream().filter(route -> route.protocol() == PROTOCOL).forEach(receiver);
+    list().stream()
+        .filter(
+            route ->
+                route.protocol() == PROTOCOL || route.protocol() == RouteChange.ADDRESS_PROTOCOL)
+        .forEach(receiver);
   }
 
   private List<KernelRoute> list() throws IOException {
@@ -123,7 +127,10 @@ public final class FakeKernelRoutes implements KernelRoutes {
         duringChange.run();
         lines.add(change.toBatchLine(PROTOCOL, RouteSamples.host()));
         Ipv6Prefix prefix = change.route().prefix();
-        Key key = new Key(prefix, RouteChange.METRIC, change.route().table());
+        int protocol = RouteChange.protocol(PROTOCOL, change.isAddress());
+        Key key =
+            new Key(
+                prefix, RouteChange.metric(PROTOCOL, change.isAddress()), change.route().table());
         if (errorsByPrefix.containsKey(prefix)) {
           refusals.add(new Refusal(change.kind(), prefix, errorsByPrefix.get(prefix)));
         } else if (change.kind() == RouteChange.Kind.REMOVE) {
@@ -133,8 +140,7 @@ public final class FakeKernelRoutes implements KernelRoutes {
         } else if (change.kind() == RouteChange.Kind.ADD && routes.containsKey(key)) {
           refusals.add(new Refusal(change.kind(), prefix, "File exists"));
         } else {
-          store(
-              key, new KernelRoute(change.route(), PROTOCOL, RouteChange.METRIC, change.expires()));
+          store(key, new KernelRoute(change.route(), protocol, key.metric(), change.expires()));
         }
       }
     }

@@ -32,6 +32,8 @@ final class KernelRouteSyncTest {
       new RoutePlan(
           FakeKernelRoutes.PROTOCOL,
           100,
+          AddressRouting.SEPARATE,
+          100,
           100,
           route -> true,
           () -> (int) TimeUnit.NANOSECONDS.toSeconds(nanos));

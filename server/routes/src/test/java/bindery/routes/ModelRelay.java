@@ -66,12 +66,14 @@ final class ModelRelay {
         new RoutePlan(
             FakeKernelRoutes.PROTOCOL,
             1_000,
+            AddressRouting.SEPARATE,
+            1_000,
             REMOVE_LIMIT_PERMILLE,
             calculator::isInManagedTable,
             this::seconds);
     private final DelegationTable table =
         new DelegationTable(
-            plan, calculator, List.of(), false, this::seconds, () -> Instant.ofEpochSecond(now));
+            plan, calculator, List.of(), this::seconds, () -> Instant.ofEpochSecond(now));
     private final RouteReadSchedule schedule = new RouteReadSchedule(plan, this::nanos);
     private final KernelRouteSync sync =
         new KernelRouteSync(plan, kernel, schedule, Runnable::run, this::nanos);

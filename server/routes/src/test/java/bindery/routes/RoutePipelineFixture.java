@@ -18,15 +18,15 @@ final class RoutePipelineFixture {
   int now;
 
   RoutePipelineFixture(int routesMax, HostInterface... devices) {
-    this(routesMax, false, devices);
+    this(routesMax, AddressRouting.SEPARATE, devices);
   }
 
-  RoutePipelineFixture(int routesMax, boolean routesAddresses, HostInterface... devices) {
-    this(routesMax, routesAddresses, 1_000, devices);
+  RoutePipelineFixture(int routesMax, AddressRouting addresses, HostInterface... devices) {
+    this(routesMax, addresses, 1_000, devices);
   }
 
   RoutePipelineFixture(
-      int routesMax, boolean routesAddresses, int removeLimitPermille, HostInterface... devices) {
+      int routesMax, AddressRouting addresses, int removeLimitPermille, HostInterface... devices) {
     host = RouteSamples.host(devices);
     RouteCalculator calculator =
         new RouteCalculator(RouteSamples.RULES, Optional.empty(), OptionalLong.empty(), () -> host);
@@ -34,17 +34,14 @@ final class RoutePipelineFixture {
         new RoutePlan(
             FakeKernelRoutes.PROTOCOL,
             routesMax,
+            addresses,
+            routesMax,
             removeLimitPermille,
             calculator::isInManagedTable,
             () -> now);
     table =
         new DelegationTable(
-            plan,
-            calculator,
-            List.of(),
-            routesAddresses,
-            () -> now,
-            () -> Instant.ofEpochSecond(now));
+            plan, calculator, List.of(), () -> now, () -> Instant.ofEpochSecond(now));
   }
 
   /** Reads the kernel's routes, as the service does at startup. */

@@ -28,6 +28,8 @@ final class RoutePlanTest {
     return new RoutePlan(
         FakeKernelRoutes.PROTOCOL,
         routesMax,
+        AddressRouting.SEPARATE,
+        routesMax,
         removeLimitPermille,
         route -> route.table() != 77,
         () -> now);

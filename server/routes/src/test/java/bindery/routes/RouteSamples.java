@@ -123,7 +123,7 @@ public final class RouteSamples {
         Optional.empty(),
         OptionalLong.empty(),
         RULES,
-        false,
+        AddressRouting.SEPARATE,
         FakeKernelRoutes.PROTOCOL,
         Duration.ofSeconds(1),
         100,

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,33 @@ final class RoutesCommandTest {
     assertThat(run.lines())
         .containsExactly(
             "route add 3fff:0:100::/56 via fe80::1 dev eth1 proto 77 metric 2048 expires 7200 onlink");
+  }
+
+  @ParameterizedTest
+  @Tag("root") // runs the ip command
+  @CsvSource({
+    "--every=1s, '', proto 164 metric 2202",
+    "--addresses, '', proto 154 metric 2048",
+    "--addresses=false, '',",
+    "--every=1s, true, proto 154 metric 2048",
+    "--every=1s, false,"
+  })
+  void dryRun_leasedAddress_isRoutedAsTheOptionSays(
+      String option, String variable, @Nullable String expected) throws IOException {
+    try (StubLeasequeryServer server = StubLeasequeryServer.start(RoutesCommandTest::onePrefix)) {
+      String arguments =
+          "routes --duid 000300010a0b --dry-run --interface lo %s --relay %s --server %s"
+              .formatted(option, RELAY, server.address());
+      CommandRun run =
+          CommandRun.with(Map.of("BINDERY_ADDRESSES", variable), "", arguments.split(" ", -1));
+
+      assertThat(run.exit()).as(run.err()).isZero();
+      if (expected == null) {
+        assertThat(run.out()).contains("/56").doesNotContain("/128");
+      } else {
+        assertThat(run.out()).contains("2001:db8:a::1000/128 via fe80::1 dev lo " + expected);
+      }
+    }
   }
 
   @ParameterizedTest

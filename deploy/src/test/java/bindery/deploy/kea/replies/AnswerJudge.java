@@ -259,7 +259,7 @@ final class AnswerJudge {
         String.valueOf(isRegistered));
   }
 
-  /** Judges {@code bindery routes}: each prefix of this relay's lines goes to its own port. */
+  /** Judges {@code bindery routes}: each prefix and host route of a line goes to its own port. */
   void judgeRoutes() {
     PackagedProgram.CommandResult result =
         testbed
@@ -268,7 +268,8 @@ final class AnswerJudge {
     Map<String, String> found = new TreeMap<>();
     for (String row : result.out().lines().filter(it -> it.startsWith("route add")).toList()) {
       String[] words = row.split(" ", -1);
-      found.put(DhcpLease.keyOf(words[2]), words[4] + " " + words[6]);
+      String destination = row.contains(" proto 164 ") ? words[2].replace("/128", "") : words[2];
+      found.put(DhcpLease.keyOf(destination), words[4] + " " + words[6]);
     }
     Map<String, String> expected = new TreeMap<>();
     ours.forEach(
@@ -276,7 +277,8 @@ final class AnswerJudge {
           SubscriberLine line = holder.line();
           if (line == null) {
             found.remove(lease); // it may go to a leased address
-          } else if (lease.startsWith("prefix/") && line.port() != Port.REMOTE) {
+          } else if ((lease.startsWith("prefix/") || found.containsKey(lease))
+              && line.port() != Port.REMOTE) {
             expected.put(lease, line.peer() + " " + line.port().device());
           }
         });

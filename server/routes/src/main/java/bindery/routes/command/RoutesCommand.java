@@ -23,11 +23,13 @@ import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
 import bindery.model.ListenAddress;
 import bindery.model.Quantity;
+import bindery.routes.AddressRouting;
 import bindery.routes.CustomerKey;
 import bindery.routes.RelayScope;
 import bindery.routes.RouteExplainer;
 import bindery.routes.RouteOptions;
 import bindery.routes.RouteService;
+import bindery.routes.kernel.RouteChange;
 import bindery.routes.kernel.RouteRules;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -126,10 +128,13 @@ public final class RoutesCommand extends BaseCommand {
   @Option(
       names = "--addresses",
       description =
-          "Also adds a host route for each leased address, unless a connected route leads to its"
-              + " client. Use it with PPP, and with ports that share a /64. Every leased address then"
-              + " counts towards --routes-max.")
-  private boolean routesAddresses;
+          "Treats leased addresses like prefixes: their host routes get the number of --proto, and"
+              + " every leased address counts towards --routes-max. --addresses=false adds no host"
+              + " routes. Default: an address to which no connected route leads gets a host route"
+              + " with protocol "
+              + RouteChange.ADDRESS_PROTOCOL
+              + ".")
+  private @Nullable Boolean routesAddresses;
 
   @Option(
       names = "--every",
@@ -174,9 +179,10 @@ public final class RoutesCommand extends BaseCommand {
       paramLabel = "N",
       defaultValue = "100000",
       description =
-          "Maximum number of routes, 1..1000000. The default Java heap is enough for 100,000; add"
-              + " 100 MiB for each additional 100,000 with -Xmx in BINDERY_JAVA_OPTS. Default:"
-              + " ${DEFAULT-VALUE}.")
+          "Maximum number of routes to prefixes, 1..1000000. As many leased addresses can have"
+              + " routes too, if the Java heap has room. The default heap is enough for 100,000 of"
+              + " each; add 100 MiB for each additional 100,000 prefixes or addresses with -Xmx in"
+              + " BINDERY_JAVA_OPTS. Default: ${DEFAULT-VALUE}.")
   private int maxRoutes = 100_000;
 
   @Option(
@@ -386,7 +392,7 @@ public final class RoutesCommand extends BaseCommand {
               Optional.ofNullable(device),
               table == null ? OptionalLong.empty() : OptionalLong.of(table),
               new RouteRules(shortest),
-              routesAddresses,
+              addressRouting(),
               protocol,
               pollInterval,
               ServerArguments.applyOption("--remove-limit", Quantity.PERMILLE::parse, removeLimit),
@@ -399,6 +405,13 @@ public final class RoutesCommand extends BaseCommand {
       problems.add(String.valueOf(e.getMessage()));
     }
     throw new InvalidOptionsException(commandLine(), problems);
+  }
+
+  private AddressRouting addressRouting() {
+    if (routesAddresses == null) {
+      return AddressRouting.SEPARATE;
+    }
+    return routesAddresses ? AddressRouting.AS_PREFIXES : AddressRouting.OFF;
   }
 
   private static InetSocketAddress httpAddress(String text) {

@@ -55,11 +55,13 @@ public final class IpRoutes implements KernelRoutes {
 
   @Override
   public void readOwn(Consumer<KernelRoute> receiver) throws IOException {
-    // The output omits the field that ip has filtered by.
-    list(
-        LIST_ALL + " proto " + protocol,
-        own ->
-            receiver.accept(new KernelRoute(own.route(), protocol, own.metric(), own.expires())));
+    for (int number : List.of(protocol, RouteChange.protocol(protocol, /* isAddress= */ true))) {
+      // The output omits the field that ip has filtered by.
+      list(
+          LIST_ALL + " proto " + number,
+          own ->
+              receiver.accept(new KernelRoute(own.route(), number, own.metric(), own.expires())));
+    }
   }
 
   private void list(String arguments, Consumer<KernelRoute> receiver) throws IOException {

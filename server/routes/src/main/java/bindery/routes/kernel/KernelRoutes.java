@@ -21,7 +21,7 @@ public interface KernelRoutes {
   /** Reads all routes, including foreign ones. A failure may come after some were received. */
   void read(Consumer<KernelRoute> receiver) throws IOException;
 
-  /** Reads only the routes with this program's protocol number, which the kernel selects. */
+  /** Reads only the routes with this program's protocol numbers, which the kernel selects. */
   void readOwn(Consumer<KernelRoute> receiver) throws IOException;
 
   /**

@@ -5,13 +5,17 @@ package bindery.routes.kernel;
  *
  * @param expires seconds until the route expires; {@link KernelRoute#NEVER} if it is permanent;
  *     ignored for a removal
+ * @param isAddress whether it has the protocol number and metric of routes to leased addresses
  */
-public record RouteChange(Kind kind, Route route, long expires) {
+public record RouteChange(Kind kind, Route route, long expires, boolean isAddress) {
   /**
    * The metric of this program's routes. Manual routes default to 1024, so they take precedence.
    * The kernel distinguishes routes to one prefix by metric, so a manual route is never replaced.
    */
   public static final int METRIC = 2_048;
+
+  /** Unassigned in Debian's list, and no neighbor of 154, which a second service would choose. */
+  public static final int ADDRESS_PROTOCOL = 164;
 
   public enum Kind {
     ADD("add"),
@@ -24,6 +28,25 @@ public record RouteChange(Kind kind, Route route, long expires) {
     Kind(String keyword) {
       this.keyword = keyword;
     }
+  }
+
+  /**
+   * Returns the protocol number of a service's routes to addresses or to prefixes. They differ, so
+   * that a routing daemon that selects the prefixes by their number announces no addresses.
+   */
+  public static int protocol(int serviceProtocol, boolean isAddress) {
+    if (!isAddress) {
+      return serviceProtocol;
+    }
+    return serviceProtocol == ADDRESS_PROTOCOL ? ADDRESS_PROTOCOL + 1 : ADDRESS_PROTOCOL;
+  }
+
+  /**
+   * Returns the metric of a service's routes to addresses or to prefixes. All services on a host
+   * share the protocol number for addresses, so each recognizes its own by the metric.
+   */
+  public static int metric(int serviceProtocol, boolean isAddress) {
+    return isAddress ? METRIC + serviceProtocol : METRIC;
   }
 
   /**
@@ -48,9 +71,9 @@ public record RouteChange(Kind kind, Route route, long expires) {
         + (kind == Kind.REMOVE ? "" : " via " + route.nextHop() + " dev " + device)
         + route.tableArgument()
         + " proto "
-        + protocol
+        + protocol(protocol, isAddress)
         + " metric "
-        + METRIC
+        + metric(protocol, isAddress)
         + (kind == Kind.REMOVE || expires == KernelRoute.NEVER ? "" : " expires " + expires)
         + (kind != Kind.REMOVE && route.nextHop().isLinkLocal() ? " onlink" : "");
   }

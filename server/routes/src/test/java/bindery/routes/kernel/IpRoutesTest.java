@@ -4,6 +4,7 @@ import static bindery.routes.FakeKernelRoutes.route;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.routes.AddressRouting;
 import bindery.routes.RoutePlan;
 import bindery.routes.RouteSamples;
 import bindery.routes.kernel.KernelRoutes.Refusal;
@@ -128,7 +129,8 @@ final class IpRoutesTest {
   }
 
   private static RoutePlan plan(String... routes) {
-    RoutePlan plan = new RoutePlan(154, 100_000, 100, route -> true, () -> 0);
+    RoutePlan plan =
+        new RoutePlan(154, 100_000, AddressRouting.SEPARATE, 100_000, 100, route -> true, () -> 0);
     for (String route : routes) {
       plan.put(route(route), 7_200);
     }
@@ -202,7 +204,7 @@ final class IpRoutesTest {
   void batchLine_forANameThatABatchCannotHold_usesTheIndex() {
     InterfaceSnapshot host = RouteSamples.host(RouteSamples.port("a#b", 7));
     RouteChange change =
-        new RouteChange(RouteChange.Kind.ADD, route("3fff::/56 via fe80::1 dev a#b"), 60);
+        new RouteChange(RouteChange.Kind.ADD, route("3fff::/56 via fe80::1 dev a#b"), 60, false);
 
     assertThat(change.toBatchLine(154, host)).contains(" dev if000007 proto 154 ");
     assertThat(change.toBatchLine(154, RouteSamples.host())).contains(" dev if000000 proto 154 ");
@@ -245,10 +247,10 @@ final class IpRoutesTest {
   @Test
   void readOwn_filtersByProtocol_andRestoresThatField() throws IOException {
     List<KernelRoute> routes = new ArrayList<>();
-    shell("case $* in *'table all proto 154') echo '[{\"dst\":\"3fff::/56\"}]'; esac")
+    shell("case $* in *'table all proto 1'[56]4) echo '[{\"dst\":\"3fff::/56\"}]'; esac")
         .readOwn(routes::add);
 
-    assertThat(routes).extracting(KernelRoute::protocol).containsExactly(154);
+    assertThat(routes).extracting(KernelRoute::protocol).containsExactly(154, 164);
   }
 
   @Test
