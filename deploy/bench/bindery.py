@@ -21,6 +21,8 @@ COMMAND_SECONDS_MAX = 1800
 READY_SECONDS_MAX = 900
 # Fed before anything is measured: 400,000 leases.
 WARM_CLIENTS = 200_000
+# The loads stand for routers and feeders on other hosts, whose users a node does not check.
+ADMIT_ALL_USERS = {"BINDERY_INSECURE": "true"}
 
 
 def port(node, role, base=BASE_PORT):
@@ -82,7 +84,7 @@ class Cluster:
         self.again = {}
         self.dev = subprocess.Popen(
             [self.program, "dev", "--nodes", "3", "--dir", self.home, "--base-port", str(base_port)],
-            stdout=self.log, stderr=self.log)
+            stdout=self.log, stderr=self.log, env={**os.environ, **ADMIT_ALL_USERS})
         try:
             for node in NODES:
                 self.await_serving(node)
@@ -181,7 +183,8 @@ class Cluster:
         """Starts a node that has ended; the seconds until the condition holds."""
         home = os.path.join(self.home, f"n{node}")
         self.again[node], seconds = start_until(
-            [self.program, "node", "--config", os.path.join(home, "bindery.yaml")], self.log_of(node), holds, environment)
+            [self.program, "node", "--config", os.path.join(home, "bindery.yaml")], self.log_of(node), holds,
+            {**ADMIT_ALL_USERS, **(environment or {})})
         return seconds
 
     def stop(self):

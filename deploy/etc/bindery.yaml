@@ -28,9 +28,9 @@
 # unless bindery node --init has prepared it for a new cluster.
 #join: false
 
-# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS. Anyone who can reach
-# these ports can change the cluster's data, so use it only on a closed network. Not needed with the
-# tls section.
+# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS, and admits every user
+# of this host. Anyone who can reach these ports can change the cluster's data, so use it only on a
+# closed network. Not needed with the tls section.
 #insecure: false
 
 tls:

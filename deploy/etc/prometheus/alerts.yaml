@@ -359,14 +359,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} refused a requestor that is not listed in leasequery.requestors"
           runbook: docs/monitor.md#binderyunknownrequestor
-      # A listed router's last query failed, or only some nodes list a router.
+      # A listed router's last query failed, only some nodes list a router, or a node keeps refusing a local feeder or relay program.
       - alert: BinderyRequestorFailing
         expr: max by (job, problem) (bindery_problem{check="requestors", can_cost_routes="true"})
         for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "a listed router may get no answer ({{ $labels.problem }}); bindery health names it"
+          summary: "a listed router or a local program may get no answer ({{ $labels.problem }}); bindery health names it"
           runbook: docs/monitor.md#binderyrequestorfailing
       # A node could not restart with its configuration file.
       - alert: BinderyConfigRefused

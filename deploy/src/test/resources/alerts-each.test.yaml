@@ -338,7 +338,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, problem: query-failed, severity: warning }
             exp_annotations:
-              summary: "a listed router may get no answer (query-failed); bindery health names it"
+              summary: "a listed router or a local program may get no answer (query-failed); bindery health names it"
               runbook: docs/monitor.md#binderyrequestorfailing
   - name: BinderyConfigRefused
     interval: 1m

@@ -89,7 +89,7 @@ final class ArchitectureTest {
           uses("query", "model base store wire"),
           uses("leasequery", "model base store wire query metric tls net logging"),
           // server/feed
-          uses("grpc", "model raft metric tls"),
+          uses("grpc", "model base raft metric tls"),
           uses("feed", "model base wire store raft metric grpc"),
           // server/operations
           uses("watch", "model base store grpc"),

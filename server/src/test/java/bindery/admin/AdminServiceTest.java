@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
 import bindery.admin.health.FakeReadiness;
+import bindery.base.LocalUsers;
 import bindery.cli.Commands;
 import bindery.command.Invocation;
 import bindery.log.v1.Alive;
@@ -113,7 +114,8 @@ final class AdminServiceTest {
         0,
         new StoreOptions(8L << 20, 1L << 20, level),
         INITIAL_SETTINGS,
-        Optional.empty());
+        Optional.empty(),
+        LocalUsers.ALL);
   }
 
   private static int level(Replica replica) {

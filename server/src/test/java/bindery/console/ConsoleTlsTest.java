@@ -3,6 +3,7 @@ package bindery.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.base.LocalUsers;
 import bindery.cli.cert.TestCertificates;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
@@ -45,7 +46,9 @@ final class ConsoleTlsTest {
         ReloadingTls.open(
             certificates.node("n1", "127.0.0.1").withCrl(Optional.of(certificates.crl())));
     ConsoleAccess access =
-        new ConsoleAccess(Optional.of(new CertificateAuthenticator(nodeTls, "edge", "n1"::equals)));
+        new ConsoleAccess(
+            Optional.of(new CertificateAuthenticator(nodeTls, "edge", "n1"::equals)),
+            LocalUsers.ALL);
     server =
         PageServer.start(
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),

@@ -91,6 +91,17 @@ final class ProxyProtocolTest {
     await().untilAsserted(() -> assertThat(warnings()).singleElement().asString().contains(parts));
   }
 
+  @Test
+  void listedProxy_ofAnyLocalUser_isAnswered() throws IOException {
+    ScriptedLocalUsers users = new ScriptedLocalUsers();
+    users.refuse(ScriptedLocalUsers.NOBODY);
+    fixture.localUsers = users;
+    fixture.start();
+    try (RawRequestor requestor = proxy()) {
+      assertAnswered(requestor.send(OF_RELAY + QUERY));
+    }
+  }
+
   static Stream<Arguments> validHeaders() {
     String relay = "[2001:db8:ff::7]:49152";
     String checksumAndName = "030004" + "01020304" + "020002" + "6c71";

@@ -51,6 +51,7 @@ final class StartTlsTest {
   @TempDir private static Path files = Path.of("");
   private static TestCertificates edge;
 
+  private final ScriptedLocalUsers users = new ScriptedLocalUsers();
   private QueryStoreFixture store;
   private LeasequeryFixture fixture;
 
@@ -67,6 +68,7 @@ final class StartTlsTest {
             .feed(exchange(1, "a").addLeases(address("2001:db8:a::1", 3_600, 7_200)));
     ReloadingTls node = ReloadingTls.open(edge.node("n1", "127.0.0.1"));
     fixture = new LeasequeryFixture(store);
+    fixture.localUsers = users;
     fixture.active = ActiveQueryOptions.of(ActiveQueryOptions.Offer.TLS, 10, true);
     fixture.tls =
         Optional.of(
@@ -119,6 +121,7 @@ final class StartTlsTest {
 
       assertThat(reply.type()).isEqualTo(RawRequestor.REPLY);
       assertThat(reply.status()).isZero();
+      assertThat(users.checks).as("checks of the local user").hasValue(0);
     }
   }
 

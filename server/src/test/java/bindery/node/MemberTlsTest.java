@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
+import bindery.base.LocalUsers;
 import bindery.cli.cert.TestCertificates;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
@@ -111,7 +112,8 @@ final class MemberTlsTest {
                 0,
                 new StoreOptions(8L << 20, 1L << 20),
                 Settings.newBuilder().setRetainEndedSeconds(60).build(),
-                tls),
+                tls,
+                LocalUsers.ALL),
             failures::add);
     return replica;
   }

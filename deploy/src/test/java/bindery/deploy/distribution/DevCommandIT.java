@@ -9,6 +9,7 @@ import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -34,6 +35,8 @@ final class DevCommandIT {
       assertThat(SystemCommands.output(List.of("sh", "-c", suggested)))
           .doesNotContain("degraded", "Warning");
       assertThat(directory.resolve("n1/log")).content().doesNotContain("requestors_loopback_only");
+      assertThat(Files.getPosixFilePermissions(directory.resolve("n1")))
+          .isEqualTo(PosixFilePermissions.fromString("rwx------"));
     } finally {
       dev.stop();
     }

@@ -38,7 +38,18 @@ public sealed interface Incoming {
       Status status,
       boolean closes,
       boolean baseTimeRequested)
-      implements Incoming {}
+      implements Incoming {
+    /** Refuses a well-formed query. */
+    public static Refused of(LeaseQuery query, Status status, boolean closes) {
+      return new Refused(
+          query.transactionId(),
+          query.type().code(),
+          query.requestor(),
+          status,
+          closes,
+          query.baseTimeRequested());
+    }
+  }
 
   /**
    * A request to upgrade the connection to TLS. If TLS is not offered, the server replies with

@@ -39,7 +39,7 @@ public final class ApiException extends Exception {
     return kind;
   }
 
-  /** Returns whether the certificate was refused, not the request. A renewed one may succeed. */
+  /** Returns whether the certificate or the local user was refused. A later call may succeed. */
   public boolean isUnauthenticated() {
     return Status.fromThrowable(this).getCode() == Status.Code.UNAUTHENTICATED;
   }

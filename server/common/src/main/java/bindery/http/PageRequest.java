@@ -11,6 +11,7 @@ import javax.net.ssl.SSLSession;
  *
  * @param path the path, not decoded
  * @param query the query string, not decoded; empty if there is none
+ * @param local the address that the peer has connected to
  * @param tls empty for plain HTTP
  */
 public record PageRequest(
@@ -19,4 +20,5 @@ public record PageRequest(
     HttpVersion version,
     HttpHeaders headers,
     InetSocketAddress peer,
+    InetSocketAddress local,
     Optional<SSLSession> tls) {}

@@ -101,6 +101,7 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
             request.protocolVersion(),
             request.headers(),
             (InetSocketAddress) context.channel().remoteAddress(),
+            (InetSocketAddress) context.channel().localAddress(),
             Optional.ofNullable(context.pipeline().get(SslHandler.class))
                 .map(tls -> tls.engine().getSession())),
         writer);

@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.LocalUsers;
 import bindery.base.Scheduler;
 import bindery.feed.link.LinkHandler;
 import bindery.grpc.ApiServer;
@@ -61,6 +62,7 @@ final class FeedServerFixture implements AutoCloseable {
             feed,
             List.of(),
             tls,
+            LocalUsers.ALL,
             metrics);
   }
 

@@ -1,5 +1,6 @@
 package bindery.leasequery;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.RequestorRule;
@@ -27,6 +28,7 @@ import java.util.stream.Stream;
  * @param sensitiveOptions option codes that are never returned, even if requested (S-53)
  * @param udp empty if UDP is not offered
  * @param tls empty if TLS is not offered
+ * @param localUsers who on this host may query without TLS
  */
 public record LeasequeryOptions(
     List<InetSocketAddress> listen,
@@ -39,7 +41,8 @@ public record LeasequeryOptions(
     Set<Integer> sensitiveOptions,
     Optional<UdpOptions> udp,
     Optional<LeasequeryTlsOptions> tls,
-    ActiveQueryOptions active) {
+    ActiveQueryOptions active,
+    LocalUsers localUsers) {
   public LeasequeryOptions {
     listen = List.copyOf(listen);
     requestors = List.copyOf(requestors);

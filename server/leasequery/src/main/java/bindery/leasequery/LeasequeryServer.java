@@ -180,7 +180,8 @@ public final class LeasequeryServer implements AutoCloseable {
             stats,
             admission,
             logLimiter,
-            connectionNanos);
+            connectionNanos,
+            options.localUsers());
     eventLoops =
         new MultiThreadIoEventLoopGroup(
             EVENT_LOOP_THREADS,

@@ -2,6 +2,7 @@ package bindery.leasequery;
 
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.RequestorRule;
@@ -59,6 +60,7 @@ final class LeasequeryFixture implements AutoCloseable {
   Supplier<StoreView> views;
   Supplier<StoreView> cacheOnlyViews;
   CompletionStage<?> replayed = CompletableFuture.completedStage(true);
+  LocalUsers localUsers = LocalUsers.ALL;
   ReadBarrier firstBarrier;
   volatile ReadBarrier barrier;
 
@@ -101,7 +103,8 @@ final class LeasequeryFixture implements AutoCloseable {
         sensitive,
         udp,
         tls,
-        active);
+        active,
+        localUsers);
   }
 
   /**

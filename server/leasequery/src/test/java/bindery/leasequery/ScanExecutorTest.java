@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.WaitLimits;
@@ -300,7 +301,8 @@ final class ScanExecutorTest {
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),
             logLimiter,
-            System::nanoTime);
+            System::nanoTime,
+            LocalUsers.ALL);
     EmbeddedChannel socket =
         new EmbeddedChannel(
             new UdpQueryHandler(RawUdpRequestor.options(false, 1, 1, 500).get(), serverContext));

@@ -1,5 +1,6 @@
 package bindery.node;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.LeasequeryOptions;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.LeasequeryLimits;
@@ -22,7 +23,7 @@ import java.util.Set;
 public final class ComponentOptions {
   private ComponentOptions() {}
 
-  static ReplicaOptions replica(NodeConfig config, Optional<NodeTls> nodeTls) {
+  static ReplicaOptions replica(NodeConfig config, Optional<NodeTls> nodeTls, LocalUsers users) {
     return new ReplicaOptions(
         config.identity(),
         new ReplicaOptions.Timing(
@@ -36,10 +37,12 @@ public final class ComponentOptions {
         new StoreOptions(
             config.get(NodeSettings.STORE_CACHE), config.get(NodeSettings.STORE_MEMTABLES)),
         config.feed().initial(),
-        nodeTls.map(NodeTls::peerTls));
+        nodeTls.map(NodeTls::peerTls),
+        users);
   }
 
-  static LeasequeryOptions leasequery(NodeConfig config, Optional<NodeTls> nodeTls) {
+  static LeasequeryOptions leasequery(
+      NodeConfig config, Optional<NodeTls> nodeTls, LocalUsers users) {
     return new LeasequeryOptions(
         List.of(config.get(LeasequerySettings.LISTEN)),
         readMode(config),
@@ -53,7 +56,8 @@ public final class ComponentOptions {
         config
             .find(LeasequerySettings.TLS_LISTEN)
             .flatMap(listen -> nodeTls.map(tls -> tls.leasequeryTls(listen))),
-        active(config));
+        active(config),
+        users);
   }
 
   private static ReadMode readMode(NodeConfig config) {

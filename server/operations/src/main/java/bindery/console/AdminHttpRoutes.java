@@ -12,6 +12,7 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Maps the admin HTTP server's paths to responses. May block on the store. Thread-safe. */
 final class AdminHttpRoutes implements PageProvider {
@@ -57,7 +58,7 @@ final class AdminHttpRoutes implements PageProvider {
       case "/queryz" ->
           readiness
               .queryObstacle(request.query().equals("quorum"))
-              .map(reason -> access.check(request).filter(reason))
+              .map(reason -> access.checkIfHiding(request, Stream.of(reason)).filter(reason))
               .map(
                   reason ->
                       PageResponse.text(
@@ -78,10 +79,10 @@ final class AdminHttpRoutes implements PageProvider {
     List<HealthCheck> checks = readiness.checks();
     boolean isReady =
         checks.stream().noneMatch(check -> check.verdict() == HealthCheck.Verdict.FAILED);
-    AccessDecision reader = access.check(request);
+    List<HealthCheck> shown = checks.stream().filter(check -> isVerbose || !check.isOk()).toList();
+    AccessDecision reader = access.checkIfHiding(request, shown.stream().map(HealthCheck::text));
     String lines =
-        checks.stream()
-            .filter(check -> isVerbose || !check.isOk())
+        shown.stream()
             .map(check -> check.filtered(reader::filter).toLine() + "\n")
             .collect(Collectors.joining());
     String verdict = isReady ? "ready\n" : "not ready\n";

@@ -82,10 +82,9 @@ final class HttpApiRoutes {
         JSON,
         output -> {
           try {
-            // A certificate can be revoked during a scan.
             call.accept(
                 caller(request, decision, output::isClosed),
-                reply -> send(reply, access.check(request), output));
+                reply -> send(reply, access.recheck(request, decision), output));
           } catch (LookupException e) {
             output.fail(failure(e));
           }

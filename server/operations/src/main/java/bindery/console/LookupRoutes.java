@@ -99,8 +99,7 @@ public final class LookupRoutes {
     return new StreamedPage(
         "application/x-ndjson; charset=utf-8",
         output -> {
-          // A certificate can be revoked during a scan.
-          ResponseLines lines = new ResponseLines(output, () -> access.check(request));
+          ResponseLines lines = new ResponseLines(output, () -> access.recheck(request, decision));
           try {
             String via = request.path().endsWith("-spreadsheet") ? "http-spreadsheet" : "http";
             call.run(new LookupCaller(via, principal, peer, lines::isEnded), lines);

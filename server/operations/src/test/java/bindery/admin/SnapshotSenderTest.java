@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import bindery.FreePorts;
 import bindery.admin.health.FakeReadiness;
+import bindery.base.LocalUsers;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
 import bindery.raft.Replica;
@@ -49,7 +50,8 @@ final class SnapshotSenderTest {
         0,
         new StoreOptions(8L << 20, 1L << 20),
         Settings.getDefaultInstance(),
-        Optional.empty());
+        Optional.empty(),
+        LocalUsers.ALL);
   }
 
   @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import bindery.admin.health.FakeReadiness;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
+import bindery.base.LocalUsers;
 import bindery.http.PageServer;
 import bindery.http.StreamedPage;
 import io.netty.util.NetUtil;
@@ -33,7 +34,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Tests the health, metrics and status endpoints over real sockets. */
 final class AdminHttpServerTest {
   private static final int SOCKET_TIMEOUT_MILLIS = 30_000;
-  private static final ConsoleAccess ACCESS = new ConsoleAccess(Optional.empty());
+  private static final ConsoleAccess ACCESS = new ConsoleAccess(Optional.empty(), LocalUsers.ALL);
 
   private final FakeReadiness readiness = new FakeReadiness();
   private final PrometheusRegistry metrics = new PrometheusRegistry();

@@ -2,10 +2,12 @@ package bindery.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.LocalUsers;
 import bindery.http.PageRequest;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpVersion;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -18,10 +20,16 @@ final class ConsoleAccessTest {
   private final HttpHeaders headers = new DefaultHttpHeaders().set("Host", "localhost:5472");
 
   private AccessDecision check(String peer, HttpVersion version) {
-    return new ConsoleAccess(Optional.empty())
+    return new ConsoleAccess(Optional.empty(), LocalUsers.ALL)
         .check(
             new PageRequest(
-                "/", "", version, headers, new InetSocketAddress(peer, 40_000), Optional.empty()));
+                "/",
+                "",
+                version,
+                headers,
+                new InetSocketAddress(peer, 40_000),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 5472),
+                Optional.empty()));
   }
 
   private AccessDecision checkFromLoopback() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.TestThreads;
+import bindery.base.LocalUsers;
 import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.Identity;
@@ -72,7 +73,8 @@ final class PeerServiceTest {
             new CheckpointProvider(() -> 7, this::writeCheckpoint, directory.tmp()),
             Progress::getDefaultInstance,
             new MemberClocks(Instant::now, System::nanoTime, List::of),
-            PeerSecurity.PLAINTEXT);
+            PeerSecurity.PLAINTEXT,
+            LocalUsers.ALL);
     NettyServerBuilder server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     port = service.customize(server, EnumSet.of(GrpcServices.Type.SERVER)).build().start();

@@ -1,5 +1,6 @@
 package bindery.raft;
 
+import bindery.base.LocalUsers;
 import bindery.log.v1.Settings;
 import bindery.raft.model.ReplicaOptions;
 import bindery.store.rocks.StoreOptions;
@@ -18,7 +19,8 @@ public final class TestReplicaOptions {
         0,
         new StoreOptions(8L << 20, 1L << 20),
         Settings.newBuilder().setRetainEndedSeconds(60).build(),
-        Optional.empty());
+        Optional.empty(),
+        LocalUsers.ALL);
   }
 
   public static ReplicaOptions with(
@@ -30,7 +32,8 @@ public final class TestReplicaOptions {
         options.freeBytesMin(),
         options.store(),
         options.initialSettings(),
-        options.tls());
+        options.tls(),
+        LocalUsers.ALL);
   }
 
   static ReplicaOptions with(ReplicaOptions options, ReplicaOptions.Timing timing) {
@@ -41,7 +44,8 @@ public final class TestReplicaOptions {
         options.freeBytesMin(),
         options.store(),
         options.initialSettings(),
-        options.tls());
+        options.tls(),
+        LocalUsers.ALL);
   }
 
   public static ReplicaOptions with(ReplicaOptions options, ReplicaOptions.Snapshots snapshots) {
@@ -52,7 +56,8 @@ public final class TestReplicaOptions {
         options.freeBytesMin(),
         options.store(),
         options.initialSettings(),
-        options.tls());
+        options.tls(),
+        LocalUsers.ALL);
   }
 
   static ReplicaOptions with(ReplicaOptions options, StoreOptions store) {
@@ -63,7 +68,8 @@ public final class TestReplicaOptions {
         options.freeBytesMin(),
         store,
         options.initialSettings(),
-        options.tls());
+        options.tls(),
+        LocalUsers.ALL);
   }
 
   public static ReplicaOptions withFreeBytesMin(ReplicaOptions options, long freeBytesMin) {
@@ -74,6 +80,7 @@ public final class TestReplicaOptions {
         freeBytesMin,
         options.store(),
         options.initialSettings(),
-        options.tls());
+        options.tls(),
+        LocalUsers.ALL);
   }
 }

@@ -123,7 +123,7 @@ public final class ActiveQuerySlot {
     return refused(query, status, true);
   }
 
-  private static Incoming.Refused refused(ActiveQuery query, Status status, boolean closes) {
+  public static Incoming.Refused refused(ActiveQuery query, Status status, boolean closes) {
     return new Incoming.Refused(
         query.transactionId(),
         QueryAudit.queryType(new Incoming.Active(query)),

@@ -14,6 +14,8 @@ import java.util.function.LongSupplier;
  * <ol>
  *   <li>{@link #rule}: its address is in the access list. Otherwise the connection is closed.
  *   <li>{@link #admit}: there is room for its connection. Otherwise the connection is closed.
+ *   <li>On this host, without TLS or a listed proxy: {@code LocalUsers} admits the owner of its
+ *       socket. Otherwise the query is refused, and the connection is closed.
  *   <li>{@link #acquirePermit}: its address is below its query limit. Otherwise the query waits,
  *       and the connection reads no further one.
  *   <li>The read barrier passes, or the query gets QueryTerminated. It holds no slot meanwhile.

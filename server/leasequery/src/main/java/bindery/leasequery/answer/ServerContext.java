@@ -1,5 +1,6 @@
 package bindery.leasequery.answer;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.ConnectionRegistry;
 import bindery.leasequery.admission.LeasequeryLimits;
@@ -9,6 +10,8 @@ import bindery.query.AnswerFactory;
 import bindery.query.CachedAnswers;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
+import bindery.wire.Status;
+import bindery.wire.StatusCode;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
@@ -26,9 +29,21 @@ public record ServerContext(
     LeasequeryStats stats,
     AdmissionControl admission,
     LineLimit logLimiter,
-    LongSupplier nanos) {
+    LongSupplier nanos,
+    LocalUsers localUsers) {
   public ConnectionRegistry connections() {
     return admission.connections();
+  }
+
+  /**
+   * Reports a local user's query, and returns its refusal. A failed lookup gets a status that
+   * requestors retry.
+   */
+  public Status refuse(LocalUsers.Refusal refusal) {
+    localUsers.report(refusal, /* canCostRoutes= */ true);
+    return new Status(
+        refusal.user().isPresent() ? StatusCode.NOT_ALLOWED : StatusCode.QUERY_TERMINATED,
+        refusal.text());
   }
 
   /** Prepares to answer queries that were admitted at this read point from memory. */

@@ -1,5 +1,6 @@
 package bindery.leasequery.tcp;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.active.ActiveAnswerPump;
 import bindery.leasequery.active.ActiveQueryContext;
 import bindery.leasequery.active.ActiveQuerySlot;
@@ -22,6 +23,9 @@ import bindery.query.SharedBarrier;
 import bindery.wire.Incoming;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryDecoder;
+import bindery.wire.Status;
+import bindery.wire.StatusCode;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -55,6 +59,8 @@ final class ConnectionQueries
   private final Map<Integer, AnswerPump> outstanding = new HashMap<>();
 
   private @Nullable Incoming deferred; // waits for a permit
+  private @Nullable Incoming unchecked; // waits for the check of its local user
+  private boolean isUserAdmitted;
   private RequestorRule lastRule; // kept after the requestor is removed from the access list
   private long bytesOfEndedAnswers;
 
@@ -100,7 +106,7 @@ final class ConnectionQueries
   }
 
   boolean hasBulkQuery() {
-    return !outstanding.isEmpty() || deferred != null;
+    return !outstanding.isEmpty() || deferred != null || unchecked != null;
   }
 
   boolean isBusy() {
@@ -108,7 +114,9 @@ final class ConnectionQueries
   }
 
   boolean hasRoom() {
-    return deferred == null && outstanding.size() < server.limits().maxQueriesPerConnection();
+    return deferred == null
+        && unchecked == null
+        && outstanding.size() < server.limits().maxQueriesPerConnection();
   }
 
   Incoming decode(byte[] message, Duid serverId, boolean isTls) {
@@ -120,6 +128,9 @@ final class ConnectionQueries
 
   /** Answers, defers, refuses or discards any message but STARTTLS. */
   void start(Incoming incoming) {
+    if (!isUserAdmitted && startUserCheck(incoming)) {
+      return;
+    }
     if (incoming instanceof Incoming.Active) {
       server.stats().activeQueriesReceived.incrementAndGet();
     }
@@ -131,20 +142,57 @@ final class ConnectionQueries
     } else if (incoming instanceof Incoming.Active request) {
       activeSlot.start(request.query(), rule.get(), isBusy()).ifPresent(this::start);
     } else if (incoming instanceof Incoming.Query request && activeSlot.isOccupied()) {
-      LeaseQuery query = request.query();
-      start(
-          new Incoming.Refused(
-              query.transactionId(),
-              query.type().code(),
-              query.requestor(),
-              ActiveQuerySlot.NEEDS_OWN_CONNECTION,
-              false,
-              query.baseTimeRequested()));
+      start(Incoming.Refused.of(request.query(), ActiveQuerySlot.NEEDS_OWN_CONNECTION, false));
     } else if (admission.acquirePermit(requestor.address(), this)) {
       answer(incoming, rule.get().scope());
     } else {
       deferred = incoming;
     }
+  }
+
+  /**
+   * Returns true if a query must wait for the check of its local user. The check starts only with a
+   * query, so that neither STARTTLS nor a health check causes one.
+   */
+  private boolean startUserCheck(Incoming incoming) {
+    if (!(incoming instanceof Incoming.Query || incoming instanceof Incoming.Active)) {
+      return false;
+    }
+    if (connection.isTls()
+        || requestor.proxy() != null
+        || !(connection.channel().localAddress() instanceof InetSocketAddress local)
+        || !server.localUsers().needsCheck(requestor.socketAddress(), local)) {
+      isUserAdmitted = true;
+      return false;
+    }
+    unchecked = incoming;
+    var unused =
+        server
+            .localUsers()
+            .check(LocalUsers.Port.LEASEQUERY_TCP, requestor.socketAddress(), local)
+            .thenAcceptAsync(this::onUserChecked, connection.channel().eventLoop());
+    return true;
+  }
+
+  private void onUserChecked(Optional<LocalUsers.Refusal> refusal) {
+    Incoming query = unchecked;
+    if (query == null) {
+      return; // terminated or abandoned meanwhile
+    }
+    unchecked = null;
+    try {
+      isUserAdmitted = refusal.isEmpty();
+      start(refusal.map(found -> refused(query, server.refuse(found))).orElse(query));
+      connection.advance();
+    } catch (RuntimeException e) {
+      connection.fail(e);
+    }
+  }
+
+  private static Incoming refused(Incoming query, Status status) {
+    return query instanceof Incoming.Active request
+        ? ActiveQuerySlot.refused(request.query(), status, true)
+        : Incoming.Refused.of(((Incoming.Query) query).query(), status, true);
   }
 
   @Override
@@ -312,7 +360,7 @@ final class ConnectionQueries
 
   /** Ends all queries, including the deferred one, with QueryTerminated. */
   void terminate(String reason) {
-    Incoming query = leaveQueues();
+    Incoming query = leaveQueues(reason);
     if (query != null) {
       admission.permits().forceAcquire(requestor.address());
       answer(query, QueryScope.ALL); // it gets only QueryTerminated, so the scope is unused
@@ -323,7 +371,7 @@ final class ConnectionQueries
 
   /** Ends all queries without sending anything more, because the socket is closed. */
   void abandon() {
-    Incoming query = leaveQueues();
+    Incoming query = leaveQueues("the connection is closed");
     if (query != null) {
       server
           .stats()
@@ -336,12 +384,16 @@ final class ConnectionQueries
     activeSlot.abandon();
   }
 
-  /** Stops waiting for a slot or a permit, and returns the query that waited for a permit. */
-  private @Nullable Incoming leaveQueues() {
+  /** Stops all waiting, and returns the query that waited for a permit or for its user's check. */
+  private @Nullable Incoming leaveQueues(String reason) {
     slot.cancel();
     admission.permits().cancelWait(requestor.address(), this);
-    Incoming query = deferred;
+    Incoming query =
+        unchecked == null
+            ? deferred
+            : refused(unchecked, new Status(StatusCode.QUERY_TERMINATED, reason));
     deferred = null;
+    unchecked = null;
     return query;
   }
 }

@@ -1,5 +1,6 @@
 package bindery.leasequery.udp;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
@@ -15,6 +16,7 @@ import bindery.wire.MalformedMessageException;
 import bindery.wire.MessageType;
 import bindery.wire.QueryDecoder;
 import bindery.wire.RelayPath;
+import bindery.wire.ReplyEncoder;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
@@ -22,7 +24,9 @@ import io.netty.channel.socket.DatagramPacket;
 import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +36,8 @@ import org.slf4j.LoggerFactory;
  * state between queries (U-12).
  *
  * <p>Invalid datagrams and those over a limit are dropped and counted; the sender retries. A reply
- * returns through the same relays as its query.
+ * returns through the same relays as its query. A query from this host first waits for the check of
+ * its user, and counts as in flight meanwhile.
  *
  * <p>Confined to the socket's event loop.
  */
@@ -158,8 +163,46 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
 
   @Override
   public void channelReadComplete(ChannelHandlerContext ctx) {
-    List<UdpBatchAnswerer.Request> batch = List.copyOf(received);
+    LocalUsers users = serverContext.localUsers();
+    List<UdpBatchAnswerer.Request> remote = new ArrayList<>(received.size());
+    Map<InetSocketAddress, List<UdpBatchAnswerer.Request>> local = new HashMap<>();
+    InetSocketAddress server =
+        ctx.channel().localAddress() instanceof InetSocketAddress bound ? bound : options.listen();
+    for (UdpBatchAnswerer.Request request : received) {
+      InetSocketAddress from = request.datagram().from();
+      if (users.needsCheck(from, server)) {
+        local.computeIfAbsent(from, unused -> new ArrayList<>()).add(request);
+      } else {
+        remote.add(request);
+      }
+    }
     received.clear();
+    answer(ctx, remote);
+    local.forEach(
+        (from, batch) -> {
+          var unused =
+              users
+                  .check(LocalUsers.Port.LEASEQUERY_UDP, from, server)
+                  .thenAcceptAsync(
+                      refusal ->
+                          refusal.ifPresentOrElse(
+                              found -> refuse(ctx, batch, found), () -> answer(ctx, batch)),
+                      ctx.executor());
+        });
+  }
+
+  private void refuse(
+      ChannelHandlerContext ctx, List<UdpBatchAnswerer.Request> batch, LocalUsers.Refusal refusal) {
+    byte[] page = new byte[ReplyEncoder.STATUS_FRAME_SIZE_MAX];
+    List<UdpBatchAnswerer.Outcome> outcomes = new ArrayList<>();
+    for (UdpBatchAnswerer.Request request : batch) {
+      var refused = Incoming.Refused.of(request.query(), serverContext.refuse(refusal), false);
+      outcomes.add(new UdpBatchAnswerer.Outcome(request, replies.refused(refused, page), ""));
+    }
+    sendAll(ctx, outcomes);
+  }
+
+  private void answer(ChannelHandlerContext ctx, List<UdpBatchAnswerer.Request> batch) {
     new UdpBatchAnswerer(serverContext, ctx.executor(), outcomes -> sendAll(ctx, outcomes))
         .answer(batch);
   }

@@ -8,6 +8,7 @@ import static bindery.query.QueryStoreFixture.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.WaitLimits;
@@ -155,7 +156,8 @@ final class ActiveAnswerPumpTest {
             stats,
             new AdmissionControl(List.of(), limits, stats, () -> 0),
             logLimiter,
-            () -> 0);
+            () -> 0,
+            LocalUsers.ALL);
     channel.freezeTime();
     runScans();
   }

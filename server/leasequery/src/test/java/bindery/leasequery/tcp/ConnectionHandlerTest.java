@@ -4,6 +4,7 @@ import static bindery.leasequery.RawRequestor.query;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.base.LocalUsers;
 import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.WaitLimits;
@@ -81,7 +82,8 @@ final class ConnectionHandlerTest {
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),
             logLimiter,
-            System::nanoTime);
+            System::nanoTime,
+            LocalUsers.ALL);
   }
 
   @AfterEach

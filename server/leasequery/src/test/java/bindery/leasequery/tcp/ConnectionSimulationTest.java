@@ -3,6 +3,7 @@ package bindery.leasequery.tcp;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.GeneratedCases;
+import bindery.base.LocalUsers;
 import bindery.leasequery.RawRequestor;
 import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.ConnectionRegistry;
@@ -110,7 +111,8 @@ final class ConnectionSimulationTest {
             stats,
             admission,
             logLimiter,
-            () -> nanos);
+            () -> nanos,
+            LocalUsers.ALL);
     runScans();
   }
 

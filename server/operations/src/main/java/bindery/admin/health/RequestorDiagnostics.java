@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the problems of this node's requestors: failing queries, requestors that only other members
- * admit, refused addresses, and new relay-IDs. Members exchange the results, so every node shows
- * all of them.
+ * admit, refused addresses and local users, and new relay-IDs. Members exchange the results, so
+ * every node shows all of them.
  *
  * <p>One thread calls {@link #poll}. The other methods are thread-safe.
  */
@@ -35,6 +35,7 @@ public final class RequestorDiagnostics {
   private final String node;
   private final Supplier<List<RequestorQuery>> lastQueries;
   private final LongFunction<List<String>> unlistedSince;
+  private final Supplier<List<Problem>> refusedUsers;
   private final FailedQueryTracker failedQueries;
   private final NewRelayIdTracker newRelayIds;
   private volatile RequestorList list;
@@ -54,11 +55,13 @@ public final class RequestorDiagnostics {
       RequestorList list,
       Supplier<List<RequestorQuery>> lastQueries,
       LongFunction<List<String>> unlistedSince,
+      Supplier<List<Problem>> refusedUsers,
       Supplier<Map<String, CompletableFuture<List<RequestorQuery>>>> clusterQueries) {
     this.node = node;
     this.list = list;
     this.lastQueries = lastQueries;
     this.unlistedSince = unlistedSince;
+    this.refusedUsers = refusedUsers;
     failedQueries = new FailedQueryTracker(new MemberQueryCollector(clusterQueries));
     newRelayIds = new NewRelayIdTracker(new MemberQueryCollector(clusterQueries));
   }
@@ -104,7 +107,7 @@ public final class RequestorDiagnostics {
       checkLists(report, others, nowMillis);
       checkUnlisted(report, nowMillis);
       checkRelayIds(report, queries, nowMillis);
-      latest = report.build();
+      latest = report.addAllRequestorProblems(refusedUsers.get()).build();
     }
     return latest;
   }

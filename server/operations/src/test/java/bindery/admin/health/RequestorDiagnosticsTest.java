@@ -35,9 +35,14 @@ final class RequestorDiagnosticsTest {
   private int clusterRequests;
   private final RequestorDiagnostics first =
       new RequestorDiagnostics(
-          "n1", list(ROUTER, "::1"), () -> queriesAtFirst, since -> refused, this::collectQueries);
+          "n1",
+          list(ROUTER, "::1"),
+          () -> queriesAtFirst,
+          since -> refused,
+          List::of,
+          this::collectQueries);
   private final RequestorDiagnostics second =
-      new RequestorDiagnostics("n2", list(ROUTER), List::of, since -> List.of(), Map::of);
+      new RequestorDiagnostics("n2", list(ROUTER), List::of, since -> List.of(), List::of, Map::of);
   private long nowMillis = QueryStoreFixture.NOW * 1_000;
 
   private static RequestorList list(String... prefixes) {
