@@ -107,6 +107,48 @@ final class CertCommandTest {
     assertThat(unknown.err()).contains("no such certificate (expected one of [kea-1, n1])");
   }
 
+  @Test
+  void renew_revokedName_isSkippedUnlessItIsNamed() {
+    cert("node", "n1");
+    cert("node", "n2");
+    cert("revoke", "n1");
+    String revoked = serialNumber("n1.crt");
+
+    CommandRun all = cert("renew", "--all");
+
+    assertThat(all.exit()).isZero();
+    assertThat(all.err()).contains("n1: revoked, so it is not renewed", "n2: valid until");
+    assertThat(serialNumber("n1.crt")).isEqualTo(revoked);
+    assertThat(cert("renew", "n1").err()).contains("n1: valid until");
+    assertThat(cert("renew", "--all").err()).contains("n1: valid until");
+  }
+
+  @Test
+  void renew_allIntoNewCa_revivesNoRevokedName() throws IOException {
+    cert("node", "n1");
+    cert("node", "n2");
+    cert("revoke", "n1");
+    Files.delete(file("ca.key"));
+    Path newCa = directory.resolve("new-ca");
+    String dir = "--dir=" + newCa;
+    String oldDir = "--old-dir=" + file("");
+    cert("ca", "--cluster", "edge-north", dir);
+
+    assertThat(cert("renew", "--all", oldDir, dir).exit()).isZero();
+
+    assertThat(newCa.resolve("n1.crt")).doesNotExist();
+    assertThat(cert("renew", "--all", dir).err()).contains("n2: valid until");
+    cert("revoke", "n2", dir);
+    assertThat(cert("renew", "--all", oldDir, dir).err()).contains("n2: revoked, so");
+
+    Files.copy(file("n1.crt"), newCa.resolve("n1.crt"));
+    CommandRun copied = cert("renew", "--all", dir);
+    assertThat(copied.exit()).isEqualTo(1);
+    assertThat(copied.err()).contains("n1.crt: issued by another CA", "--old-dir");
+    assertThat(newCa.resolve("n1.key")).doesNotExist();
+    assertThat(cert("renew", "--all", "--old-dir=" + directory, dir).err()).contains("no CA found");
+  }
+
   private String serialNumber(String name) {
     return cert("show", file(name).toString()).lines().stream()
         .filter(line -> line.startsWith("  number"))

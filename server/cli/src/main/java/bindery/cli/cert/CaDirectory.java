@@ -113,15 +113,37 @@ record CaDirectory(Path path) {
     return List.copyOf(issued);
   }
 
-  /** Reads the CRL, if there is one; throws if this CA did not sign it. */
-  Optional<X509CRL> readCrl(CertificateAuthority ca) throws IOException {
+  X509Certificate certificate(String name) throws IOException {
+    return PemFile.read(certificateFile(name)).certificates().get(0);
+  }
+
+  /** Returns whether the name has a certificate here, and the CRL lists it. */
+  boolean isRevoked(String name) throws IOException {
+    Optional<X509CRL> crl = readCrl();
+    return crl.isPresent()
+        && Files.exists(certificateFile(name))
+        && crl.get().isRevoked(certificate(name));
+  }
+
+  /** Returns whether this directory's CA has signed the name's certificate. */
+  boolean isIssuerOf(String name) throws IOException {
+    try {
+      certificate(name).verify(certificate(CA).getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
+  }
+
+  /** Reads the CRL, if there is one; throws if this CA did not sign it. Needs no key. */
+  Optional<X509CRL> readCrl() throws IOException {
     if (!Files.exists(crlFile())) {
       return Optional.empty();
     }
     List<X509CRL> crls = PemFile.read(crlFile()).revocationLists();
     try {
       if (crls.size() == 1) {
-        crls.get(0).verify(ca.credentials().certificate().getPublicKey());
+        crls.get(0).verify(certificate(CA).getPublicKey());
         return Optional.of(crls.get(0));
       }
     } catch (GeneralSecurityException e) {
@@ -130,7 +152,7 @@ record CaDirectory(Path path) {
     throw new IOException(
         crlFile()
             + ": not a CRL signed by "
-            + ca.credentials()
+            + certificate(CA).getSubjectX500Principal().getName()
             + " (expected the file that bindery cert revoke wrote last); restore that file, or the"
             + " certificates it revoked will be accepted again");
   }

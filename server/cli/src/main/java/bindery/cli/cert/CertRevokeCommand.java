@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     name = "revoke",
     description = {
       "Revokes all certificates issued so far for the given names, by adding them to the"
-          + " local CRL file, ca.crl. Nodes that have this file as tls.crl refuse them and close"
+          + " local CRL file, ca.crl. Nodes that have a copy of this file refuse them and close"
           + " their connections, without a restart. Certificates issued later are not affected."
     },
     footer = {
@@ -57,7 +57,7 @@ final class CertRevokeCommand extends BaseCommand {
     for (String name : names) {
       serialsByName.put(name, findSerials(directory, name));
     }
-    Optional<X509CRL> previousCrl = directory.readCrl(ca);
+    Optional<X509CRL> previousCrl = directory.readCrl();
     // The CRL expires with the CA, so that operators need to distribute it only after a revocation.
     directory.write(
         ca.signCrl(
@@ -93,7 +93,7 @@ final class CertRevokeCommand extends BaseCommand {
     printMessage(
         "Copy "
             + directory.crlFile().getFileName()
-            + " to every node, replacing the file set in tls.crl.");
+            + " to every node, beside its ca.crt or to the path in tls.crl.");
     return ExitCode.OK.number();
   }
 

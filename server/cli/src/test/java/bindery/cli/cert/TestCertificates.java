@@ -74,8 +74,12 @@ public final class TestCertificates {
     for (String name : names) {
       directory.issued(name).forEach(certificate -> serials.add(certificate.getSerialNumber()));
     }
-    directory.write(
-        authority.signCrl(directory.readCrl(authority), serials, Instant.now(), nextUpdate));
+    revoke(serials, nextUpdate);
+  }
+
+  /** Revokes the certificates with these serial numbers. */
+  public void revoke(List<BigInteger> serials, Instant nextUpdate) throws IOException {
+    directory.write(authority.signCrl(directory.readCrl(), serials, Instant.now(), nextUpdate));
   }
 
   /** Issues a node certificate for the hosts. */
