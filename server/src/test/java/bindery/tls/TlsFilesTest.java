@@ -252,6 +252,59 @@ final class TlsFilesTest {
         .anySatisfy(warning -> assertThat(warning).contains("this node's certificate is revoked"));
   }
 
+  private ReloadingTls openNodeWithoutCrlOption() throws IOException {
+    return ReloadingTls.openForNode(
+        edge.node("n1", "127.0.0.1"), CertificateNameVerifier.ANY, ValidityPolicy.WARN);
+  }
+
+  @Test
+  void defaultCrl_appearsLater_isLoadedAndOutlastsItsFile() throws Exception {
+    ReloadingTls tls = openNodeWithoutCrlOption();
+    tls.reloadIfChanged();
+    assertThat(tls.crlWarnings()).isEmpty();
+
+    edge.revoke("alice");
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, good)).isTrue();
+
+    Files.delete(edge.crl());
+    tls.reloadIfChanged();
+    assertThat(isRevoked(tls, good)).isTrue();
+    assertThat(tls.crlWarnings()).singleElement().asString().contains("stays in force");
+  }
+
+  @Test
+  void defaultCrl_overdue_refusesOnlyWhatItLists() throws Exception {
+    edge.revoke(Instant.now().minusSeconds(60), "alice");
+
+    ReloadingTls tls = openNodeWithoutCrlOption();
+
+    assertThat(isRevoked(tls, good)).isTrue();
+    assertThat(isRevoked(tls, edge.client("bob", Role.OPERATOR))).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"is not signed by a trusted CA", "contains no CRL", "is a directory"})
+  void defaultCrl_unusableAtStartup_warnsUntilItIsDeleted(String reason) throws Exception {
+    TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");
+    other.revoke();
+    switch (reason) {
+      case "is a directory" -> Files.createDirectory(edge.crl());
+      case "contains no CRL" -> Files.writeString(edge.crl(), "");
+      default -> Files.copy(other.crl(), edge.crl());
+    }
+
+    ReloadingTls tls = openNodeWithoutCrlOption();
+
+    assertThat(isRevoked(tls, good)).isFalse();
+    assertThat(tls.crlWarnings()).singleElement().asString().contains("cannot be used", reason);
+    tls.reloadIfChanged();
+    assertThat(tls.crlWarnings()).hasSize(1);
+    Files.delete(edge.crl());
+    tls.reloadIfChanged();
+    assertThat(tls.crlWarnings()).isEmpty();
+  }
+
   @Test
   void crl_changedToInvalid_keepsPreviousAndLogsOnce() throws Exception {
     TestCertificates other = new TestCertificates(directory.resolve("other"), "edge");

@@ -3,6 +3,7 @@ package bindery.tls;
 import bindery.base.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
@@ -34,16 +35,27 @@ final class ReloadingCrls {
    * Reads the file.
    *
    * @param file empty if nothing is revoked
+   * @param isRequired false for a file that the operator has not named. It may be absent, and is
+   *     only a warning if it is unusable. It is loaded as soon as it is usable
    * @param issuers the CAs whose CRLs are accepted
+   * @throws IOException if a required file is unusable
    */
-  ReloadingCrls(Optional<Path> file, List<X509Certificate> issuers) throws IOException {
+  ReloadingCrls(Optional<Path> file, boolean isRequired, List<X509Certificate> issuers)
+      throws IOException {
     this.file = file;
     this.issuers = issuers;
     lists =
         new ReloadingValue<>(
             file.stream().toList(),
             () ->
-                file.isEmpty() ? RevocationLists.NONE : RevocationLists.read(file.get(), issuers));
+                isRequired
+                    ? RevocationLists.read(file.orElseThrow(), issuers)
+                    : RevocationLists.NONE);
+    if (!isRequired && file.isPresent()) {
+      var unused =
+          lists.reloadIfChanged(
+              /* isForced= */ true, () -> reload(file.get(), issuers), this::logError);
+    }
   }
 
   RevocationLists lists() {
@@ -57,12 +69,15 @@ final class ReloadingCrls {
     }
     logIfOverdue(file.get());
     if (!lists.reloadIfChanged(
-        !currentIssuers.equals(issuers),
+        !currentIssuers.equals(issuers) || lists.error().isPresent(),
         () -> reload(file.get(), currentIssuers),
         this::logError)) {
       return false;
     }
     issuers = currentIssuers;
+    if (lists().isEmpty()) {
+      return false;
+    }
     isOverdueLogged = false;
     LOG.info(
         "event=tls_revocations_reloaded crl={} revoked={} next_update={} loaded the"
@@ -75,6 +90,9 @@ final class ReloadingCrls {
   }
 
   private RevocationLists reload(Path from, List<X509Certificate> trusted) throws IOException {
+    if (lists().isEmpty() && !Files.exists(from)) {
+      return RevocationLists.NONE;
+    }
     RevocationLists loaded = RevocationLists.read(from, trusted);
     Optional<String> rollback = loaded.findRollback(lists(), trusted);
     if (rollback.isPresent()) {
@@ -84,12 +102,22 @@ final class ReloadingCrls {
   }
 
   private void logError(String error) {
+    if (lists().isEmpty()) {
+      LOG.error("event=tls_revocations_refused {}", unusedMessage(error));
+      return;
+    }
     LOG.error(
         "event=tls_revocations_refused cannot reload the CRL file; the previous CRL"
             + " stays in force (revoked certificates: {}): {}; newly revoked certificates are"
             + " still accepted until you fix the file",
         lists().revokedCount(),
         error);
+  }
+
+  private static String unusedMessage(String error) {
+    return "the CRL file beside tls.ca cannot be used, so revoked certificates are accepted: "
+        + error
+        + "; replace the file with the CA's current CRL, or delete it if the CA has none";
   }
 
   @GuardedBy("this") private void logIfOverdue(Path from) {
@@ -118,10 +146,12 @@ final class ReloadingCrls {
         .ifPresent(
             error ->
                 warnings.add(
-                    "the CRL file has changed but cannot be loaded; the previous CRL, with "
-                        + Plural.of(lists().revokedCount(), "revoked certificate")
-                        + ", stays in force: "
-                        + error));
+                    lists().isEmpty()
+                        ? unusedMessage(error)
+                        : "the CRL file has changed but cannot be loaded; the previous CRL, with "
+                            + Plural.of(lists().revokedCount(), "revoked certificate")
+                            + ", stays in force: "
+                            + error));
     if (isOverdue()) {
       file.ifPresent(from -> warnings.add(overdueMessage(from)));
     }

@@ -56,7 +56,8 @@ public final class ReloadingTls {
       TlsFiles files,
       CertificateNameVerifier localVerifier,
       ValidityPolicy validity,
-      List<CertificateUsage> usages)
+      List<CertificateUsage> usages,
+      Optional<Path> defaultCrl)
       throws IOException {
     this.files = files;
     this.usages = usages;
@@ -65,7 +66,9 @@ public final class ReloadingTls {
         new ReloadingValue<>(
             List.of(files.ca(), files.certificate(), files.key()),
             () -> read(files, localVerifier, validity));
-    revocations = new ReloadingCrls(files.crl(), material.get().issuers());
+    revocations =
+        new ReloadingCrls(
+            files.crl().or(() -> defaultCrl), files.crl().isPresent(), material.get().issuers());
     keyManager = new ReloadingKeySelector(this, material.get());
   }
 
@@ -86,14 +89,23 @@ public final class ReloadingTls {
   public static ReloadingTls open(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.CLIENT));
+    return new ReloadingTls(
+        files, localVerifier, validity, List.of(CertificateUsage.CLIENT), Optional.empty());
   }
 
-  /** Reads the files of a node, which is both a server and a client of the other members. */
+  /**
+   * Reads the files of a node, which is both a server and a client of the other members. If they
+   * name no CRL, {@code ca.crl} beside the CA's file is used whenever it fits that CA.
+   */
   public static ReloadingTls openForNode(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.values()));
+    return new ReloadingTls(
+        files,
+        localVerifier,
+        validity,
+        List.of(CertificateUsage.values()),
+        Optional.of(files.ca().resolveSibling("ca.crl")));
   }
 
   private static TlsMaterial read(
@@ -289,13 +301,18 @@ public final class ReloadingTls {
         error);
   }
 
+  /** Returns a warning if the CRL is unusable or overdue, and if it lists the local certificate. */
+  public List<String> crlWarnings() {
+    return revocations.warnings(certificate());
+  }
+
   /**
    * Returns the current warnings: unusable files, revocation, an overdue CRL, a missing usage or
    * validity dates.
    */
   public List<String> warnings() {
     TlsMaterial current = material.get();
-    List<String> warnings = revocations.warnings(current.certificate());
+    List<String> warnings = crlWarnings();
     if (Instant.now().isBefore(current.notBefore())) {
       warnings.add(
           "%s is not valid before %s: new connections fail (check this host's clock)"

@@ -106,6 +106,11 @@ final class RevocationLists {
         .max(Comparator.naturalOrder());
   }
 
+  /** Returns true if there is no CRL, not even one that lists nothing. */
+  boolean isEmpty() {
+    return lists.isEmpty();
+  }
+
   boolean isRevoked(Certificate certificate) {
     return lists.stream().anyMatch(list -> list.isRevoked(certificate));
   }

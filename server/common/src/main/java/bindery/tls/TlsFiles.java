@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param ca the CAs that may sign the peer's certificate
  * @param certificate the local certificate, followed by its intermediates
  * @param key the private key, which other users must not be able to read
- * @param crl empty for none
+ * @param crl empty if the configuration names none
  */
 public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) {
   /** The option names used in error messages. */

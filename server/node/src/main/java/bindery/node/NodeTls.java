@@ -22,6 +22,7 @@ import java.net.InetSocketAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -59,12 +60,13 @@ final class NodeTls implements AutoCloseable {
         "authority_end_seconds",
         "Expiry time of the CA certificate that signed this node's certificate, in Unix seconds.",
         () -> live.caExpiry().getEpochSecond());
-    if (live.files().crl().isPresent()) {
-      metrics.gauge(
-          "revocations_next_update_seconds",
-          "Time at which the next CRL update is due, in Unix seconds.",
-          () -> live.crlNextUpdate().getEpochSecond());
-    }
+    metrics.gauge(
+        "revocations_next_update_seconds",
+        "Time at which the next CRL update is due, in Unix seconds.",
+        () -> {
+          Instant due = live.crlNextUpdate();
+          return due.equals(Instant.MAX) ? Double.NaN : (double) due.getEpochSecond();
+        });
   }
 
   /** Reads and starts polling the TLS files; throws for any {@link TlsConfig#problems}. */

@@ -38,7 +38,8 @@ final class TlsSettings {
           "/etc/bindery/tls/ca.crl",
           "Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery"
               + " cert revoke. For several CAs, concatenate their CRLs. Revoked certificates are"
-              + " refused, even on open connections. If unset, revocation is not checked.");
+              + " refused, even on open connections. If unset, ca.crl in the directory of tls.ca"
+              + " is used if it fits that CA.");
 
   private TlsSettings() {}
 }
