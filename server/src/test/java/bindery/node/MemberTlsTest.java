@@ -10,11 +10,14 @@ import bindery.cli.cert.TestCertificates;
 import bindery.log.v1.Settings;
 import bindery.model.Member;
 import bindery.node.config.TlsConfig;
+import bindery.raft.ProposalSender;
 import bindery.raft.Replica;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.PeerTls;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaStatus;
+import bindery.raft.peer.PeerClient;
+import bindery.raft.peer.PeerSecurity;
 import bindery.store.rocks.StoreOptions;
 import bindery.tls.CapturedLog;
 import bindery.tls.Role;
@@ -22,12 +25,14 @@ import bindery.tls.TlsFiles;
 import bindery.tls.ValidityPolicy;
 import java.io.IOException;
 import java.io.InputStream;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -217,10 +222,67 @@ final class MemberTlsTest {
     awaitBarrier(two);
     // Its read index stream was opened before the revocation.
     assertThat(three.barrier()).failsWithin(TIMEOUT);
+    // So was the leader's stream of log entries.
+    long written = one.loggedBarrier().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).revision();
+    await()
+        .during(Duration.ofSeconds(1))
+        .until(() -> three.parts().ratis.log().getNextIndex() <= written);
 
     edge.node("n3", "127.0.0.1");
     await().atMost(TIMEOUT).until(() -> lastSeenMillis(three, "n1") < 3_000);
     awaitBarrier(three);
+    assertThat(failures).isEmpty();
+  }
+
+  // The caller sends no name, so only its certificate identifies it.
+  @Test
+  @Tag("slow")
+  void propose_memberRemovedWhileItsStreamIsOpen_isRefused() throws Exception {
+    Replica one = closeLater(start("n1", Optional.of(peerTls(edge.node("n1", "127.0.0.1"), "n1"))));
+    closeLater(start("n2", Optional.of(peerTls(edge.node("n2", "127.0.0.1"), "n2"))));
+    awaitBarrier(one);
+    Member leader = members.get(one.status().leader().equals("n1") ? 0 : 1);
+    PeerSecurity three =
+        new PeerSecurity(
+            Optional.of(peerTls(edge.node("n3", "127.0.0.1"), "n3")), endpoint -> Set.of());
+    try (PeerClient client = new PeerClient(leader.address(), three)) {
+      ProposalSender stream = new ProposalSender(client);
+      assertThat(stream.propose()).isEqualTo("APPLIED");
+
+      one.changeMembers(new MemberChange.Remove("n3")).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+
+      String refusal = "member " + leader.name() + " does not list n3 as a member";
+      await().untilAsserted(() -> assertThat(stream.propose()).contains(refusal));
+      assertThat(new ProposalSender(client).propose()).contains(refusal);
+    }
+  }
+
+  // No outage makes the members reconnect here, yet their connections have the old certificates.
+  @Test
+  @Tag("slow")
+  void member_oldCertificateRevokedAfterRenewal_keepsReplicating() throws Exception {
+    List<Replica> replicas = new ArrayList<>();
+    for (String name : List.of("n1", "n2", "n3")) {
+      replicas.add(
+          closeLater(start(name, Optional.of(peerTls(edge.node(name, "127.0.0.1"), name)))));
+    }
+    replicas.forEach(MemberTlsTest::awaitBarrier);
+    String follower = replicas.get(0).status().leader().equals("n3") ? "n2" : "n3";
+    BigInteger old = certificate(edge.files(follower)).getSerialNumber();
+    try (CapturedLog tlsLog = CapturedLog.of("bindery.tls.ReloadingTls");
+        CapturedLog crlLog = CapturedLog.of("bindery.tls.ReloadingCrls")) {
+      edge.node(follower, "127.0.0.1");
+      await().atMost(TIMEOUT).until(() -> !tlsLog.lines().isEmpty());
+      edge.revoke(List.of(old), Instant.now().plus(Duration.ofHours(1)));
+      await().atMost(TIMEOUT).until(() -> crlLog.lines().size() == replicas.size());
+    }
+
+    long written =
+        replicas.get(0).loggedBarrier().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).revision();
+
+    for (Replica each : replicas) {
+      assertThat(each.awaitApplied(written, TIMEOUT)).succeedsWithin(TIMEOUT);
+    }
     assertThat(failures).isEmpty();
   }
 

@@ -1,12 +1,14 @@
 package bindery.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.TestThreads;
 import bindery.base.LocalUsers;
 import bindery.base.TimeoutQueue;
 import bindery.peer.v1.Checkpoint;
+import bindery.peer.v1.FetchChunk;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.Progress;
@@ -55,6 +57,7 @@ final class PeerServiceTest {
   private final Semaphore started = new Semaphore(0);
   private final Semaphore allowed = new Semaphore(0);
   private final Set<String> members = new CopyOnWriteArraySet<>(Set.of("n1", "n2"));
+  private MemberAdmission admission;
   private PeerService service;
   private DataDirectory directory;
   private Server port;
@@ -64,7 +67,7 @@ final class PeerServiceTest {
     directory = DataDirectory.open(path, "test", "n1");
     KnownMembers known = KnownMembers.open(path);
     DirectoryGate gate = new DirectoryGate(directory.marker(), known);
-    MemberAdmission admission = new MemberAdmission(directory, known, gate, members::contains);
+    admission = new MemberAdmission(directory, known, gate, members::contains);
     admission.admitIfSoleVoter(1);
     service =
         new PeerService(
@@ -140,6 +143,28 @@ final class PeerServiceTest {
       assertRefused(readIndex(client, "n3"), "reached node n1 of cluster test (expected n3");
 
       assertThat(readIndex(client, "n1").join().getTerm()).isEqualTo(5);
+    }
+  }
+
+  // The service has no proposer, so it answers a member's proposal with NOT_TAKEN.
+  @Test
+  void calls_callerIsBeingAddedAndThenIsNoMember_areServedAndThenRefused(@TempDir Path path)
+      throws Exception {
+    String refusal = "PERMISSION_DENIED: member n1 does not list n4 as a member";
+    try (DataDirectory other = DataDirectory.open(path, "test", "n4");
+        PeerClient client =
+            new PeerClient(
+                "127.0.0.1:" + port.getPort(),
+                PeerSecurity.PLAINTEXT,
+                new DirectoryGate(other.marker(), KnownMembers.open(path)).forCallsTo("n1"))) {
+      admission.beginJoin("n4");
+      ProposalSender stream = new ProposalSender(client);
+      assertThat(stream.propose()).isEqualTo("NOT_TAKEN");
+
+      admission.endJoin("n4", members);
+
+      assertThat(stream.propose()).isEqualTo(refusal);
+      assertThatThrownBy(() -> client.fetch(FetchChunk.getDefaultInstance())).hasMessage(refusal);
     }
   }
 

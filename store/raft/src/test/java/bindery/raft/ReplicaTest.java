@@ -272,6 +272,21 @@ class ReplicaTest {
     assertThat(added).isLessThan(barriers / 2);
   }
 
+  // The leader's housekeeping corrects its list, as it does a moment after an addition.
+  @Test
+  void propose_leaderDoesNotListTheProposerYet_isRetried() throws Exception {
+    Replica leader = shared.get(shared.leader());
+    String follower = shared.follower();
+    leader
+        .parts()
+        .peers
+        .update(
+            shared.members().stream().filter(member -> !member.name().equals(follower)).toList());
+
+    assertThat(shared.get(follower).propose(TestCluster.barrier()))
+        .succeedsWithin(TestCluster.TIMEOUT);
+  }
+
   @Test
   void loggedBarrier_atEveryMember_appendsEntryWithItsClusterTime() throws Exception {
     for (Replica replica : shared.running().values()) {

@@ -126,9 +126,7 @@ public final class DirectoryGate implements ServerInterceptor {
             super.sendHeaders(replyHeaders);
           }
         };
-    byte[] name = headers.get(NODE);
-    Optional<String> sender =
-        Optional.ofNullable(name).map(bytes -> new String(bytes, StandardCharsets.UTF_8));
+    Optional<String> sender = senderOf(headers);
     byte[] id = headers.get(DIRECTORY_ID);
     return new RequestFilter<>(
         call,
@@ -137,6 +135,12 @@ public final class DirectoryGate implements ServerInterceptor {
             RequestFilter.raftHeaderOf(request)
                 .map(raft -> refusalOfRaftRequest(raft, id))
                 .orElseGet(() -> sender.flatMap(member -> refusalOf(member, id))));
+  }
+
+  /** Returns the name that the caller gives in its headers, if any. */
+  static Optional<String> senderOf(Metadata headers) {
+    return Optional.ofNullable(headers.get(NODE))
+        .map(name -> new String(name, StandardCharsets.UTF_8));
   }
 
   // Ratis ignores the recipient's name. A restored node at an old member's address would follow the

@@ -11,6 +11,8 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
+import org.apache.ratis.thirdparty.io.grpc.Context;
+import org.apache.ratis.thirdparty.io.grpc.Contexts;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
@@ -23,10 +25,17 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * member's key can thus vote and lead only as that member.
  */
 final class PeerIdentityInterceptor implements ServerInterceptor {
+  private static final Context.Key<String> CALLER = Context.key("certified-caller");
+
   private final PeerTls tls;
 
   PeerIdentityInterceptor(PeerTls tls) {
     this.tls = tls;
+  }
+
+  /** Returns the node name in the certificate of the current call; empty without TLS. */
+  static Optional<String> certifiedCaller() {
+    return Optional.ofNullable(CALLER.get());
   }
 
   @Override
@@ -42,7 +51,7 @@ final class PeerIdentityInterceptor implements ServerInterceptor {
     }
     return new RequestFilter<>(
         call,
-        next.startCall(call, headers),
+        Contexts.interceptCall(Context.current().withValue(CALLER, name), call, headers, next),
         request ->
             senderOf(request)
                 .filter(claimed -> !claimed.equals(name))

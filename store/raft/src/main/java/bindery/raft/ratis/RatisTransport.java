@@ -30,6 +30,12 @@ final class RatisTransport {
           == ConnectivityState.READY;
     }
 
+    /** Makes the next calls connect again. Running calls continue. */
+    void dropConnections() {
+      main.enterIdle();
+      heartbeats.enterIdle();
+    }
+
     void abort() {
       main.shutdownNow();
       heartbeats.shutdownNow();
@@ -47,14 +53,17 @@ final class RatisTransport {
   static Optional<Channels> channels(RaftServer server, RaftPeer member) {
     PeerProxyMap<?> clients = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
     try {
-      Object client = clients.computeIfAbsent(member).get();
-      return Optional.of(
-          new Channels(
-              (ManagedChannel) MAIN_CHANNEL.read(client),
-              (ManagedChannel) HEARTBEAT_CHANNEL.read(client)));
+      return Optional.of(channelsOf(clients.computeIfAbsent(member).get()));
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the channels of Ratis's client for one member. */
+  static Channels channelsOf(Object client) {
+    return new Channels(
+        (ManagedChannel) MAIN_CHANNEL.read(client),
+        (ManagedChannel) HEARTBEAT_CHANNEL.read(client));
   }
 
   /** Returns the stream for log entries, or null if the appender's next request opens a new one. */
