@@ -27,6 +27,7 @@ import bindery.model.HostPort;
 import bindery.model.ListenAddress;
 import java.io.Closeable;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
@@ -38,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,8 +92,8 @@ public final class FeedKeaHaCommand extends BaseCommand {
   @Option(
       names = "--insecure",
       description =
-          "Allows listening on a non-loopback address without HTTPS. Anyone on the network can then"
-              + " read and change leases.")
+          "Allows listening on a non-loopback address without HTTPS, or without a certificate or"
+              + " password from Kea. Anyone on the network can then read and change leases.")
   private boolean isInsecure;
 
   @Option(
@@ -172,16 +174,13 @@ public final class FeedKeaHaCommand extends BaseCommand {
 
   private int runCheck() throws InterruptedException {
     List<String> problems = new ArrayList<>();
+    InetSocketAddress listen = listenAddress(problems);
     HaPeerChecks checks =
-        new HaPeerChecks(
-            listenAddress(true, problems),
-            keaUrls(problems),
-            securitySettings().tlsFiles(),
-            () -> 0);
+        new HaPeerChecks(listen, keaUrls(problems), securitySettings().tlsFiles(), () -> 0);
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(commandLine(), problems);
     }
-    HaCheckFactory.tryCredentials(checks, securityForCheck());
+    HaCheckFactory.tryCredentials(checks, securityForCheck(listen));
     return CheckArguments.run(
         commandLine(),
         check.monitor(
@@ -193,11 +192,13 @@ public final class FeedKeaHaCommand extends BaseCommand {
   }
 
   // The other checks do not need these files, so an unusable one does not stop --check.
-  private HaSecurity securityForCheck() {
+  private HaSecurity securityForCheck(InetSocketAddress listen) {
     List<String> problems = new ArrayList<>();
     HaSecurity security = securitySettings().load(FeedKeaHaCommand::flagForKey, problems);
-    problems.forEach(
-        problem -> printMessage("Warning: the feeder cannot start with these options: " + problem));
+    Stream.concat(problems.stream(), findExposure(listen).stream())
+        .forEach(
+            problem ->
+                printMessage("Warning: the feeder cannot start with these options: " + problem));
     return problems.isEmpty() ? security : HaSecurity.INSECURE;
   }
 
@@ -282,9 +283,9 @@ public final class FeedKeaHaCommand extends BaseCommand {
   private HaOptions options() {
     FeederId id = arguments.feederId("kea", "kea-ha");
     List<String> problems = new ArrayList<>();
-    HaSecurity.SecuritySettings accessFiles = securitySettings();
-    HaSecurity access = accessFiles.load(FeedKeaHaCommand::flagForKey, problems);
-    InetSocketAddress address = listenAddress(accessFiles.isHttps(), problems);
+    HaSecurity access = securitySettings().load(FeedKeaHaCommand::flagForKey, problems);
+    InetSocketAddress address = listenAddress(problems);
+    findExposure(address).ifPresent(problems::add);
     List<URI> urls = keaUrls(problems);
     try {
       HaOptions options =
@@ -345,22 +346,26 @@ public final class FeedKeaHaCommand extends BaseCommand {
         .flag();
   }
 
-  private InetSocketAddress listenAddress(boolean isHttps, List<String> problems) {
-    String listen = get(KeaHaOption.LISTEN, String.class);
+  private InetSocketAddress listenAddress(List<String> problems) {
     try {
-      HostPort hostPort = HostPort.parse(listen);
-      InetSocketAddress address = ListenAddress.of(hostPort);
-      if (!isHttps && !isInsecure && !address.getAddress().isLoopbackAddress()) {
-        problems.add(
-            "--listen "
-                + listen
-                + " is reachable from other hosts without HTTPS (specify --kea-certificate and"
-                + " --kea-key, or --insecure)");
-      }
-      return address;
+      return ListenAddress.of(HostPort.parse(get(KeaHaOption.LISTEN, String.class)));
     } catch (IllegalArgumentException e) {
       problems.add("--listen: " + e.getMessage());
-      return new InetSocketAddress(0);
+      return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
+  }
+
+  private Optional<String> findExposure(InetSocketAddress listen) {
+    if (isInsecure || listen.getAddress().isLoopbackAddress()) {
+      return Optional.empty();
+    }
+    return HaSecurity.findMissingProtection(
+            option -> find(option, Object.class).isPresent(), KeaHaOption::flag)
+        .map(
+            missing ->
+                String.format(
+                    "--listen %s is not a loopback address, and %s; set them, use a loopback"
+                        + " address, or specify --insecure on a closed network",
+                    get(KeaHaOption.LISTEN, String.class), missing));
   }
 }

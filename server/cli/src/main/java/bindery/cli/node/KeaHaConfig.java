@@ -80,15 +80,18 @@ record KeaHaConfig(
               + " peers, such as http://127.0.0.1:8005/)");
     }
     if (!listen.getAddress().isLoopbackAddress()
-        && !values.isSet(KeaHaSettings.CERTIFICATE)
         && !Boolean.TRUE.equals(values.find(NodeSettings.INSECURE))) {
-      problems.add(
-          values.origin(KeaHaSettings.LISTEN)
-              + ": "
-              + NodeConfig.formatAddress(listen)
-              + " is not a loopback address, and HTTPS is not configured (expected"
-              + " kea-ha.certificate and kea-ha.key); set them, use a loopback address, or set"
-              + " insecure: true on a closed network");
+      HaSecurity.findMissingProtection(
+              option -> KeaHaSettings.isSet(option, values), KeaHaSettings::key)
+          .ifPresent(
+              missing ->
+                  problems.add(
+                      String.format(
+                          "%s: %s is not a loopback address, and %s; set them, use a loopback"
+                              + " address, or set insecure: true on a closed network",
+                          values.origin(KeaHaSettings.LISTEN),
+                          NodeConfig.formatAddress(listen),
+                          missing)));
     }
   }
 

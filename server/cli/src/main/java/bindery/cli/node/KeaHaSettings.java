@@ -5,6 +5,7 @@ import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.KeaHaOption;
 import bindery.node.config.ConfigProblems;
+import bindery.node.config.ConfigValues;
 import bindery.node.config.Setting;
 import bindery.node.config.SettingGroup;
 import bindery.node.config.SettingType;
@@ -111,7 +112,12 @@ final class KeaHaSettings {
 
   private KeaHaSettings() {}
 
-  private static String key(KeaHaOption option) {
+  static boolean isSet(KeaHaOption option, ConfigValues values) {
+    return GROUP.all().stream()
+        .anyMatch(setting -> setting.key().equals(key(option)) && values.isSet(setting));
+  }
+
+  static String key(KeaHaOption option) {
     return "kea-ha." + option.key();
   }
 

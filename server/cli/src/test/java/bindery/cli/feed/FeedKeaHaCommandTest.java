@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the errors that {@code bindery feed kea-ha} reports before it starts listening. */
 final class FeedKeaHaCommandTest {
@@ -44,10 +46,32 @@ final class FeedKeaHaCommandTest {
   void listen_nonLoopbackWithoutHttps_requiresInsecureFlag() {
     assertUsageError(
         run("--listen", "0.0.0.0:8765"),
-        "Error: --listen 0.0.0.0:8765 is reachable from other hosts without HTTPS (specify --kea-certificate"
-            + " and --kea-key, or --insecure)");
+        "Error: --listen 0.0.0.0:8765 is not a loopback address, and HTTPS is not configured"
+            + " (expected --kea-certificate and --kea-key,",
+        "--insecure");
     assertUsageError(run("--listen", "nonsense"), "Error: --listen: ");
     assertUsageError(run("--listen", "no.such.host.invalid:8765"), "cannot be resolved");
+  }
+
+  // The invalid page keeps the feeder from starting.
+  @ParameterizedTest
+  @CsvSource({
+    "--kea-user=bindery, true",
+    "--kea-authority=/none, true",
+    "--client-authority=/none, false",
+    "--user=kea1, false",
+    "--insecure, false"
+  })
+  void listen_nonLoopbackWithHttps_requiresAuthenticationOfKea(String option, boolean isRefused) {
+    CommandRun run = run("--listen=0.0.0.0:8765", "--kea-certificate=/none", "--page=0", option);
+
+    assertUsageError(run, "page is 0 leases");
+    assertThat(
+            run.err()
+                .contains(
+                    "without a certificate or a password (expected --client-authority, or --user"
+                        + " and --password-file)"))
+        .isEqualTo(isRefused);
   }
 
   @Test

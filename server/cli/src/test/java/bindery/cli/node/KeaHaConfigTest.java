@@ -92,7 +92,21 @@ final class KeaHaConfigTest {
     assertThat(load("insecure: true\n" + nonLoopback + " }").warnings())
         .anySatisfy(
             w -> assertThat(w).contains("kea-ha.listen is not a loopback address").contains("10s"));
-    assertThat(loadSection(nonLoopback + ", certificate: /c, key: /k }")).isPresent();
+  }
+
+  @Test
+  void load_nonLoopbackListenWithHttps_needsAuthenticationOfKeaOrInsecure() throws Exception {
+    String https =
+        "kea-ha: { listen: \"192.0.2.1:8765\", urls: [ \"http://192.0.2.1:8005/\" ],"
+            + " certificate: /c, key: /k";
+
+    assertThat(problems(https + " }"))
+        .singleElement()
+        .asString()
+        .contains("without a certificate or a password (expected kea-ha.client-authority, or");
+    assertThat(loadSection(https + ", client-authority: /a }")).isPresent();
+    assertThat(loadSection(https + ", user: kea1, password-file: /p }")).isPresent();
+    assertThat(loadSection("insecure: true\n" + https + " }")).isPresent();
   }
 
   @Test

@@ -8,6 +8,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -35,6 +37,35 @@ public record HaSecurity(
       new HaSecurity(null, Optional.empty(), null, Optional.empty(), FeederTlsFiles.NONE);
 
   /**
+   * Returns what a listener lacks before other hosts may reach it, or empty if it lacks nothing.
+   * HTTPS alone proves only the listener's identity, so any host could send updates.
+   *
+   * @param names maps options to their flags or keys
+   */
+  public static Optional<String> findMissingProtection(
+      Predicate<KeaHaOption> isSet, Function<KeaHaOption, String> names) {
+    String authentication =
+        "%s, or %s and %s"
+            .formatted(
+                names.apply(KeaHaOption.CLIENT_AUTHORITY),
+                names.apply(KeaHaOption.USER),
+                names.apply(KeaHaOption.PASSWORD_FILE));
+    if (!isSet.test(KeaHaOption.CERTIFICATE)) {
+      return Optional.of(
+          "HTTPS is not configured (expected %s and %s, and also %s)"
+              .formatted(
+                  names.apply(KeaHaOption.CERTIFICATE),
+                  names.apply(KeaHaOption.KEY),
+                  authentication));
+    }
+    return isSet.test(KeaHaOption.CLIENT_AUTHORITY) || isSet.test(KeaHaOption.USER)
+        ? Optional.empty()
+        : Optional.of(
+            "any host could send lease updates without a certificate or a password (expected %s)"
+                .formatted(authentication));
+  }
+
+  /**
    * The configured values, named after their options.
    *
    * @param user the user name that Kea must present
@@ -52,10 +83,6 @@ public record HaSecurity(
       Optional<Path> key,
       Optional<Path> clientCa,
       Optional<Path> keaCa) {
-    public boolean isHttps() {
-      return certificate.isPresent();
-    }
-
     public FeederTlsFiles tlsFiles() {
       return new FeederTlsFiles(certificate, clientCa, keaCa);
     }
