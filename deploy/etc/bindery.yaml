@@ -28,9 +28,10 @@
 # unless bindery node --init has prepared it for a new cluster.
 #join: false
 
-# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS, and admits every user
-# of this host. Anyone who can reach these ports can change the cluster's data, so use it only on a
-# closed network. Not needed with the tls section.
+# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS, and kea-ha also
+# without a certificate or password from Kea. Admits every user of this host. Anyone who can reach
+# these ports can change the cluster's data, so use it only on a closed network. With the tls
+# section, api and raft do not need it.
 #insecure: false
 
 tls:
@@ -50,7 +51,7 @@ tls:
 
   # Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery cert
   # revoke. For several CAs, concatenate their CRLs. Revoked certificates are refused, even on open
-  # connections. If unset, revocation is not checked.
+  # connections. If unset, ca.crl in the directory of tls.ca is used if it fits that CA.
   # No default; an example:
   #crl: /etc/bindery/tls/ca.crl
 
