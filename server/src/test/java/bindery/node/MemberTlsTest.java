@@ -212,12 +212,15 @@ final class MemberTlsTest {
       awaitBarrier(each);
     }
 
-    edge.revoke("n3");
+    try (CapturedLog crlLog = CapturedLog.of("bindery.tls.ReloadingCrls")) {
+      edge.revoke("n3");
+      await().atMost(TIMEOUT).until(() -> crlLog.lines().size() == members.size());
+    }
 
     assertRefusalLogged("the certificate of CN=n3", "is revoked by its CA");
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(() -> assertThat(lastSeenMillis(three, "n1")).isGreaterThan(3_000));
+    for (String other : List.of("n1", "n2")) {
+      await().atMost(TIMEOUT).until(() -> lastSeenMillis(three, other) > 3_000);
+    }
     awaitBarrier(one);
     awaitBarrier(two);
     // Its read index stream was opened before the revocation.
