@@ -8,6 +8,6 @@ api: { listen: "[::]:5470" }
 http: { listen: "[::]:5472" }
 leasequery:
   tls-listen: "[::]:5473"
-  requestors: [ "::1", "127.0.0.1", { from: "2001:db8:ff::/48", always-send: [47] } ]
+  requestors: [ "::1", "127.0.0.1", "2001:db8:ff::/48" ]
   # A stopping pod keeps answering until the load balancer has removed it.
   stop-delay: 15s
