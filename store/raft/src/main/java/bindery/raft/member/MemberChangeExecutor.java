@@ -228,7 +228,7 @@ public final class MemberChangeExecutor implements AutoCloseable {
     if (witnesses.isEmpty()) {
       return;
     }
-    // The start can be the waiting node's own, if another waiting node has listed it.
+    // The start can be the waiting node's own, as after an addition that has failed.
     Starts theirs = new JoinInvitation(admission, security, joining).checkReachable();
     if (witnesses.stream().anyMatch(each -> RevertDetector.lacksKnownStart(name, theirs, each))) {
       throw new MemberChangeRefusedException(

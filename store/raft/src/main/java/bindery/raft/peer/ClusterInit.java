@@ -113,7 +113,7 @@ public final class ClusterInit {
                   + " cluster and members in the configuration",
               member, reply.getIdentity().getCluster(), own.cluster()));
     }
-    if (reply.getProgress().getAppliedIndex() < 0 && reply.getProgress().getLastTerm() == 0) {
+    if (!PeerHeartbeats.hasData(reply.getProgress())) {
       if (reply.getDryRunVerdict() == Verdict.OTHER_FOLDER) {
         throw new IOException(
             String.format(

@@ -339,7 +339,7 @@ class MemberChangeExecutorTest {
   // Waiting nodes that list each other exchange heartbeats before either is a member.
   @Test
   @Tag("slow")
-  void add_nodeWhoseStartAMemberRemembers_succeeds(@TempDir Path directory) throws Exception {
+  void add_nodeThatAMemberHasMetWhileWaiting_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 1)) {
       Member first = cluster.joiningMember("n2");
       Member second = cluster.joiningMember("n3");
@@ -350,6 +350,30 @@ class MemberChangeExecutorTest {
       await().atMost(TestCluster.TIMEOUT).until(() -> n2.heartbeats.lastReply("n3").isPresent());
       change(cluster, "n1", new Add("n2", first.address()));
       awaitFreshReplies(cluster, "n1");
+
+      change(cluster, "n1", new Add("n3", second.address()));
+
+      awaitLinks(cluster, "n3", "before");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void add_nodeThatWasEmptiedWhileItWaited_succeeds(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = startCluster(directory, 1)) {
+      Member first = cluster.joiningMember("n2");
+      Member second = cluster.joiningMember("n3");
+      List<Member> all = List.of(cluster.members().get(0), first, second);
+      cluster.with(options -> TestCluster.withMembers(all, options));
+      cluster.start("n3");
+      ReplicaAssembly n2 = cluster.start("n2").parts();
+      await().atMost(TestCluster.TIMEOUT).until(() -> n2.heartbeats.lastReply("n3").isPresent());
+      cluster.stop("n3");
+      DurableFiles.delete(cluster.dataDirectory("n3"));
+      change(cluster, "n1", new Add("n2", first.address()));
+      awaitLinks(cluster, "n2", "before");
+      awaitFreshReplies(cluster, "n1");
+      cluster.start("n3");
 
       change(cluster, "n1", new Add("n3", second.address()));
 

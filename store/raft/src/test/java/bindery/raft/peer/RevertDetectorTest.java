@@ -20,7 +20,7 @@ final class RevertDetectorTest {
     Path ofOriginal = Files.createDirectory(directory.resolve("original"));
     Path ofCopy = Files.createDirectory(directory.resolve("copy"));
     n1 = new RevertDetector("n1", new StartsFile(directory));
-    n1.onReply("n2", startN2(ofOriginal));
+    n1.onReply("n2", startN2(ofOriginal), /* hasData= */ true);
     Files.copy(ofOriginal.resolve("starts"), ofCopy.resolve("starts"));
     original = startN2(ofOriginal);
     copy = startN2(ofCopy);
@@ -39,20 +39,20 @@ final class RevertDetectorTest {
 
   @Test
   void onRequest_ofOlderDirectory_blocksVotesOnlyUntilTheOriginalReplies() {
-    n1.onReply("n2", original);
+    n1.onReply("n2", original, /* hasData= */ true);
 
     n1.onRequest("n2", copy);
     assertThat(n1.mayVoteFor("n2")).isFalse();
 
-    n1.onReply("n2", original);
+    n1.onReply("n2", original, /* hasData= */ true);
     n1.onRequest("n2", copy);
     assertThat(n1.mayVoteFor("n2")).isTrue();
   }
 
   @Test
   void onRequest_whileRevertedDirectoryReplies_allowsNoVote() {
-    n1.onReply("n2", original);
-    n1.onReply("n2", copy);
+    n1.onReply("n2", original, /* hasData= */ true);
+    n1.onReply("n2", copy, /* hasData= */ true);
 
     n1.onRequest("n2", original);
 
