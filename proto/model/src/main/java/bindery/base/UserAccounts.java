@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,8 +18,8 @@ import java.util.stream.Collectors;
  * Finds a user's name and groups with the program {@code id}, which also asks directory services
  * such as LDAP. Java has no API for another user's groups.
  *
- * <p>A result is kept for 5 s, and for longer while {@code id} fails, so that an outage of the
- * directory locks out no known user. Not thread-safe.
+ * <p>A result is kept for 5 s, and for longer while {@code id} fails or does not find the user, so
+ * that an outage of the directory locks out no known user. Not thread-safe.
  */
 final class UserAccounts {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -33,17 +34,35 @@ final class UserAccounts {
 
   private record Result(Optional<Account> account, String failure, long nanos) {}
 
+  /** Asks the host's user database. The result is empty if that does not have the user. */
+  interface Lookup {
+    Optional<Account> find(long uid) throws IOException;
+  }
+
   private final Map<Long, Result> results = new HashMap<>();
+  private final Lookup lookup;
+  private final LongSupplier nanoTime;
+
+  UserAccounts() {
+    this(UserAccounts::runId, System::nanoTime);
+  }
+
+  UserAccounts(Lookup lookup, LongSupplier nanoTime) {
+    this.lookup = lookup;
+    this.nanoTime = nanoTime;
+  }
 
   /** Returns the account of a user ID. Blocks for at most 5 s. */
   Account find(long uid) throws IOException {
     Result result = results.get(uid);
-    if (result == null || System.nanoTime() - result.nanos() > AGE_MAX.toNanos()) {
+    if (result == null || nanoTime.getAsLong() - result.nanos() > AGE_MAX.toNanos()) {
+      Optional<Account> known = result == null ? Optional.empty() : result.account();
       try {
-        result = new Result(Optional.of(runId(uid)), "", System.nanoTime());
+        Account account =
+            lookup.find(uid).or(() -> known).orElse(new Account(Long.toString(uid), Set.of()));
+        result = new Result(Optional.of(account), "", nanoTime.getAsLong());
       } catch (IOException e) {
-        Optional<Account> known = result == null ? Optional.empty() : result.account();
-        result = new Result(known, String.valueOf(e.getMessage()), System.nanoTime());
+        result = new Result(known, String.valueOf(e.getMessage()), nanoTime.getAsLong());
       }
       if (results.size() >= KEPT_MAX) {
         results.clear();
@@ -56,7 +75,7 @@ final class UserAccounts {
     return result.account().get();
   }
 
-  private static Account runId(long uid) throws IOException {
+  private static Optional<Account> runId(long uid) throws IOException {
     ProcessBuilder command =
         new ProcessBuilder("id", Long.toString(uid)).redirectError(ProcessBuilder.Redirect.DISCARD);
     command.environment().put("LC_ALL", "C");
@@ -75,14 +94,14 @@ final class UserAccounts {
     }
     Matcher fields = OUTPUT.matcher(text);
     if (!fields.lookingAt()) {
-      return new Account(Long.toString(uid), Set.of());
+      return Optional.empty();
     }
-    return new Account(
-        fields.group(1),
+    Set<Long> groups =
         GROUP
             .matcher(fields.group(2))
             .results()
             .map(group -> Long.valueOf(group.group(1)))
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet());
+    return Optional.of(new Account(fields.group(1), groups));
   }
 }
