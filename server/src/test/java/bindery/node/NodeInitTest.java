@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -87,7 +88,7 @@ final class NodeInitTest {
     assertThat(third.stopIfInitialized()).isFalse();
 
     // The node is a voter, although it has started without a permit.
-    running.get("n1").close();
+    Objects.requireNonNull(running.get("n1")).close();
     String[] put = {"link", "put", "a", "2001:db8:a::/64", "--server", address("n3", "api")};
     await().atMost(TestCluster.TIMEOUT).until(() -> run(put).exit() == 0);
 
@@ -104,7 +105,7 @@ final class NodeInitTest {
       configure(node, "n1", "n2");
       start(node);
     }
-    running.get("n2").close();
+    Objects.requireNonNull(running.get("n2")).close();
     DurableFiles.delete(data("n2"));
 
     assertRefused("n2", "member n1 has no data", "move everything out");
