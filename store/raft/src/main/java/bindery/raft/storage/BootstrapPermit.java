@@ -10,8 +10,8 @@ import java.util.Objects;
 
 /**
  * Manages the empty file {@code init}, which permits a node to create a cluster in its data
- * directory. Without it, a node that has no data waits. An empty directory alone cannot tell a new
- * node from one whose disk is not mounted.
+ * directory. Without it, a node that has no data waits. A new node and a node whose disk is not
+ * mounted both have an empty directory.
  *
  * <p>The file needs no lock, so it can be written while the node waits. The node deletes it when it
  * has applied its first entry.
