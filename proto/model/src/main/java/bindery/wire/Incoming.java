@@ -38,18 +38,7 @@ public sealed interface Incoming {
       Status status,
       boolean closes,
       boolean baseTimeRequested)
-      implements Incoming {
-    /** Refuses a well-formed query. */
-    public static Refused of(LeaseQuery query, Status status, boolean closes) {
-      return new Refused(
-          query.transactionId(),
-          query.type().code(),
-          query.requestor(),
-          status,
-          closes,
-          query.baseTimeRequested());
-    }
-  }
+      implements Incoming {}
 
   /**
    * A request to upgrade the connection to TLS. If TLS is not offered, the server replies with

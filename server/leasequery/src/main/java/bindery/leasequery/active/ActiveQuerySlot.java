@@ -2,8 +2,8 @@ package bindery.leasequery.active;
 
 import bindery.leasequery.admission.Connection;
 import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.Requestor;
 import bindery.wire.ActiveQuery;
 import bindery.wire.Incoming;
@@ -74,13 +74,13 @@ public final class ActiveQuerySlot {
       ActiveQuery query, RequestorRule matchedRule, boolean isBusy) {
     ActiveQueryContext activeContext = offer.orElseThrow();
     if (isBusy) {
-      return Optional.of(refused(query, NEEDS_OWN_CONNECTION, false));
+      return Optional.of(Refusals.of(query, NEEDS_OWN_CONNECTION, false));
     }
     if (!matchedRule.allowsActiveQuery()) {
       Status status =
           new Status(
               StatusCode.NOT_ALLOWED, "this requestor is not allowed to use active leasequery");
-      return Optional.of(refused(query, status, true));
+      return Optional.of(Refusals.of(query, status, true));
     }
     int limit = activeContext.options().maxQueries();
     if (serverContext.stats().activeQueries.incrementAndGet() > limit) {
@@ -120,17 +120,7 @@ public final class ActiveQuerySlot {
     }
     Status status =
         new Status(StatusCode.QUERY_TERMINATED, "too many active queries; try again later");
-    return refused(query, status, true);
-  }
-
-  public static Incoming.Refused refused(ActiveQuery query, Status status, boolean closes) {
-    return new Incoming.Refused(
-        query.transactionId(),
-        QueryAudit.queryType(new Incoming.Active(query)),
-        query.requestor(),
-        status,
-        closes,
-        query.baseTimeRequested());
+    return Refusals.of(query, status, true);
   }
 
   public void free() {

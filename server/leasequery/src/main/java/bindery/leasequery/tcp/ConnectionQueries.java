@@ -11,6 +11,7 @@ import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.AnswerBatcher;
 import bindery.leasequery.answer.AnswerOpener;
 import bindery.leasequery.answer.AnswerPump;
+import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
@@ -142,7 +143,7 @@ final class ConnectionQueries
     } else if (incoming instanceof Incoming.Active request) {
       activeSlot.start(request.query(), rule.get(), isBusy()).ifPresent(this::start);
     } else if (incoming instanceof Incoming.Query request && activeSlot.isOccupied()) {
-      start(Incoming.Refused.of(request.query(), ActiveQuerySlot.NEEDS_OWN_CONNECTION, false));
+      start(Refusals.of(request.query(), ActiveQuerySlot.NEEDS_OWN_CONNECTION, false));
     } else if (admission.acquirePermit(requestor.address(), this)) {
       answer(incoming, rule.get().scope());
     } else {
@@ -191,8 +192,8 @@ final class ConnectionQueries
 
   private static Incoming refused(Incoming query, Status status) {
     return query instanceof Incoming.Active request
-        ? ActiveQuerySlot.refused(request.query(), status, true)
-        : Incoming.Refused.of(((Incoming.Query) query).query(), status, true);
+        ? Refusals.of(request.query(), status, true)
+        : Refusals.of(((Incoming.Query) query).query(), status, true);
   }
 
   @Override

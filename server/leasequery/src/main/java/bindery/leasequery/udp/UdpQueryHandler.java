@@ -2,6 +2,7 @@ package bindery.leasequery.udp;
 
 import bindery.base.LocalUsers;
 import bindery.leasequery.admission.RequestorRule;
+import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
@@ -196,7 +197,7 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
     byte[] page = new byte[ReplyEncoder.STATUS_FRAME_SIZE_MAX];
     List<UdpBatchAnswerer.Outcome> outcomes = new ArrayList<>();
     for (UdpBatchAnswerer.Request request : batch) {
-      var refused = Incoming.Refused.of(request.query(), serverContext.refuse(refusal), false);
+      var refused = Refusals.of(request.query(), serverContext.refuse(refusal), false);
       outcomes.add(new UdpBatchAnswerer.Outcome(request, replies.refused(refused, page), ""));
     }
     sendAll(ctx, outcomes);
