@@ -36,7 +36,8 @@ record Finding(String text, String remedy) {
           + " that link in BINDERY_LINK. See troubleshoot.md#a-lease-has-no-link-or-the-wrong-one.";
     }
     if (code.equals(StatusCode.NOT_ALLOWED)) {
-      return "Allow this query in the relay's entry of leasequery.requestors, on every node.";
+      return "Allow this query in the relay's entry of leasequery.requestors, on every node."
+          + " For a relay on a node's own host, see reference/secure.md#admit-a-local-user.";
     }
     if (!result.status().isSuccess()) {
       return "Run bindery health. See troubleshoot.md#a-routers-query-fails.";
