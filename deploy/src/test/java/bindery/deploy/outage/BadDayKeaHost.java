@@ -120,8 +120,9 @@ final class BadDayKeaHost {
   }
 
   /**
-   * Restarts Kea with a copy of its lease file under another name. The running feeder stays on the
-   * old file until it restarts. Waits until the feeder reports that.
+   * Restarts Kea with a copy of its lease file under another name. The running feeder follows only
+   * if it can see that Kea has loaded the name. Waits until it has followed, or reports the old
+   * file.
    */
   void renameLeaseFile() throws IOException {
     killKea();
@@ -130,7 +131,8 @@ final class BadDayKeaHost {
     Files.copy(old, leaseFile());
     isFeedersFileOutdated = true;
     startKea();
-    feeders.get(0).awaitLog("lease-file");
+    awaitLog(
+        feeders.get(0), "the new file", Pattern.compile("lease_file_moved|lease-file"), logStart);
   }
 
   /** Imports Kea's current lease file into the feeders' source, as an operator would. */

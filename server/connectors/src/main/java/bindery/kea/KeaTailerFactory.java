@@ -8,11 +8,13 @@ import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.LeaseFileTailer.BackgroundTask;
+import bindery.feeder.tail.LeaseJournal;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaLeaseJournal;
 import bindery.kea.link.KeaLinkSync;
 import bindery.kea.link.LinkImporter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,13 +50,7 @@ public final class KeaTailerFactory {
     Scheduler scheduler = environment.scheduler();
     return new LeaseFileTailer(
         options,
-        new ObservedJournal(
-            new KeaLeaseJournal(
-                options.file(),
-                options.pollInterval(),
-                monitor::relayVariables,
-                scheduler::nanoTime),
-            monitor::onExchange),
+        journal(options.file(), options, monitor, scheduler),
         servers,
         adminServers,
         reporter,
@@ -69,6 +65,14 @@ public final class KeaTailerFactory {
           return tasks;
         },
         environment);
+  }
+
+  static LeaseJournal journal(
+      Path file, TailerOptions options, KeaConfigMonitor monitor, Scheduler scheduler) {
+    return new ObservedJournal(
+        new KeaLeaseJournal(
+            file, options.pollInterval(), monitor::relayVariables, scheduler::nanoTime),
+        monitor::onExchange);
   }
 
   private static BackgroundTask linkSyncTask(

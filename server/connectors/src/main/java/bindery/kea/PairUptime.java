@@ -2,12 +2,12 @@ package bindery.kea;
 
 import bindery.feeder.tail.ServerUptime;
 import bindery.kea.config.KeaConfigMonitor;
-import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Finds the time in which a Kea server with an HA partner has certainly run. While that server is
@@ -21,14 +21,14 @@ final class PairUptime {
   static final Duration REJOIN_TIME = Duration.ofSeconds(30);
 
   private final KeaConfigMonitor monitor;
-  private final File leaseFile;
+  private final Supplier<Path> leaseFile;
   private final InstantSource clock;
   private long lastLoadedMillis;
   private long joinedMillis;
 
-  PairUptime(KeaConfigMonitor monitor, Path leaseFile, InstantSource clock) {
+  PairUptime(KeaConfigMonitor monitor, Supplier<Path> leaseFile, InstantSource clock) {
     this.monitor = monitor;
-    this.leaseFile = leaseFile.toFile();
+    this.leaseFile = leaseFile;
     this.clock = clock;
   }
 
@@ -39,7 +39,7 @@ final class PairUptime {
     }
     // Read in this order, so that a write or response after a restart is never seen without that
     // restart.
-    long aliveMillis = Math.max(leaseFile.lastModified(), monitor.respondedMillis());
+    long aliveMillis = Math.max(leaseFile.get().toFile().lastModified(), monitor.respondedMillis());
     long loadedMillis = monitor.loadedMillis();
     if (loadedMillis != lastLoadedMillis) {
       lastLoadedMillis = loadedMillis;

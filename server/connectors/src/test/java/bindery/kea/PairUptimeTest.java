@@ -46,7 +46,7 @@ final class PairUptimeTest {
             Map.of("PATH", path, "KEA_PIDFILE_DIR", path, "KEA_DHCP_DATA_DIR", path),
             TestSchedulers.withNanoTime(() -> 0));
     var unused = monitor.poll();
-    return new PairUptime(monitor, directory.resolve(LEASE_FILE), () -> NOW);
+    return new PairUptime(monitor, () -> directory.resolve(LEASE_FILE), () -> NOW);
   }
 
   private void write(String name, long secondsAgo) throws IOException {

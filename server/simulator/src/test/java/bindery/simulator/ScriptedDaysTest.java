@@ -210,10 +210,22 @@ final class ScriptedDaysTest {
             Score.UNFED_SILENT, Score.UNFED_WARNED, Score.LOST_SILENT, Score.LOST_WARNED);
   }
 
-  @ParameterizedTest
-  @CsvSource({"kea-csv-pair, 120 pair-failover kea-crash 99999", "kea-csv, 120 move-file A 99999"})
-  void feederThatCannotSeeTheLeases_leavesThemUnfed(String setup, String event) {
-    Scores scores = play(setup, event);
+  @Test
+  void movedLeaseFile_isFollowed_andTheSpareStaysAGuest() {
+    Scores scores = play("kea-csv", "60 spare copy warm; 120 move-file A 99999; 300 arrive 30");
+
+    assertThat(scores.faults())
+        .as(text())
+        .doesNotContain(
+            Score.UNFED_SILENT, Score.UNFED_WARNED, Score.LOST_SILENT, Score.LOST_WARNED);
+    assertThat(text())
+        .containsSubsequence("in another directory", "host A starts a full resync")
+        .doesNotContain("feeder_takes_over", "server_went_back");
+  }
+
+  @Test
+  void feederThatCannotSeeTheLeases_leavesThemUnfed() {
+    Scores scores = play("kea-csv-pair", "120 pair-failover kea-crash 99999");
 
     assertThat(scores.faults()).containsAnyOf(Score.UNFED_SILENT, Score.UNFED_WARNED);
   }
@@ -254,7 +266,6 @@ final class ScriptedDaysTest {
         "60 kill-feeder A 99999; 120 move 1 at-t1",
         "60 move 1 rebind; 600 stop-feeder A 99999",
         "60 move 1 rebind; 600 stop-feeder B 99999",
-        "60 spare copy warm; 120 move-file B 99999; 240 move 1 rebind",
         "60 spare copy warm; 240 kill-feeder A 99999; 300 stop-feeder B 30"
       })
   @Tag("slow")

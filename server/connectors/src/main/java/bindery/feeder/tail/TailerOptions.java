@@ -9,6 +9,7 @@ import java.util.Optional;
  *
  * @param source the DHCPv6 server that owns the bindings
  * @param feeder the tailer's feeder name within the source
+ * @param file the lease file at the start
  * @param isAuthoritative whether the files contain all leases of the source, so that a full resync
  *     removes any others
  * @param pollInterval the poll interval, at most {@link #POLL_INTERVAL_MAX}
@@ -38,7 +39,8 @@ public record TailerOptions(
     }
   }
 
-  SavedPosition.Owner positionOwner() {
-    return new SavedPosition.Owner(source, feeder, file.toAbsolutePath().normalize().toString());
+  SavedPosition.Owner positionOwner(Path leaseFile) {
+    return new SavedPosition.Owner(
+        source, feeder, leaseFile.toAbsolutePath().normalize().toString());
   }
 }

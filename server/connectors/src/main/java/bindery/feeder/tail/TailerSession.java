@@ -47,7 +47,7 @@ final class TailerSession {
   private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
   private final TailerOptions options;
-  private final LeaseJournal journal;
+  private final TailerInput input;
   private final FeedStream stream;
   private final FeedEntryWriter writer;
   private final BooleanSupplier confirmsWithHeartbeats;
@@ -56,6 +56,7 @@ final class TailerSession {
   private final TailerState state;
   private final Consumer<String> reporter;
   private final Consumer<FilePosition> lossCheck;
+  private final Consumer<String> lossListener;
   private final Optional<PositionFile> positionFile;
   private final Scheduler scheduler;
   private final LineLimit rowWarnings;
@@ -102,10 +103,11 @@ final class TailerSession {
    * @param uptime see {@link LeaseFileTailer#limitConfirmationsTo}
    * @param lossCheck receives the last row before a gap, and ends the session if the file has lost
    *     it
+   * @param lossListener receives other evidence of lost leases, and ends the session
    */
   record Context(
       TailerOptions options,
-      LeaseJournal journal,
+      TailerInput input,
       FeedTracker tracker,
       FailedRowTracker failedRows,
       TailerState state,
@@ -114,17 +116,19 @@ final class TailerSession {
       Scheduler scheduler,
       BooleanSupplier confirmsWithHeartbeats,
       Supplier<Optional<ServerUptime>> uptime,
-      Consumer<FilePosition> lossCheck) {}
+      Consumer<FilePosition> lossCheck,
+      Consumer<String> lossListener) {}
 
   TailerSession(Context context, FeedStream stream) {
     options = context.options();
-    journal = context.journal();
+    input = context.input();
     tracker = context.tracker();
     failedRows = context.failedRows();
     state = context.state();
     positionFile = context.positionFile();
     reporter = context.reporter();
     lossCheck = context.lossCheck();
+    lossListener = context.lossListener();
     scheduler = context.scheduler();
     rowWarnings = new LineLimit(10, Duration.ofMinutes(1), scheduler::nanoTime);
     missingWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
@@ -173,7 +177,7 @@ final class TailerSession {
 
   private void resumeFrom(SavedPosition from) {
     try {
-      tail = journal.resume(from.position());
+      tail = input.journal().resume(from.position());
       isSwept = from.isSwept();
       rejectedBefore = tracker.counts().rejected();
       enter(Phase.TAILING);
@@ -202,7 +206,9 @@ final class TailerSession {
     try {
       LeaseJournal.Tail current = tail;
       if (current == null) {
-        beginResync();
+        if (!switchFile()) {
+          beginResync();
+        }
         return;
       }
       var unused = writer.sendFollowUps();
@@ -243,7 +249,7 @@ final class TailerSession {
     var unused = state.takeResyncRequest(); // this resync fulfills it
     long initialBytes;
     try {
-      LeaseJournal.Tail opened = journal.open();
+      LeaseJournal.Tail opened = input.journal().open();
       tail = opened;
       initialBytes = opened.unreadBytes();
     } catch (NoSuchFileException e) {
@@ -252,7 +258,7 @@ final class TailerSession {
         LOG.warn(
             "event=lease_file_missing {}: the lease file does not exist; waiting for it"
                 + " to be created; check the path and that the DHCP server is running",
-            options.file());
+            input.file());
       }
       state.sleep(options.pollInterval());
       return;
@@ -267,10 +273,20 @@ final class TailerSession {
     failedFileNumber = 0;
     enter(Phase.READING);
     state.beginResync(initialBytes, tracker.counts().read());
-    reporter.accept("starting a full resync of " + options.file());
+    reporter.accept("starting a full resync of " + input.file());
     if (marksResyncs()) {
       writer.beginSync(state::resyncShare);
     }
+  }
+
+  // Call this only at the end of the old file. Its last releases may be in no other one.
+  private boolean switchFile() throws IOException {
+    Optional<TailerInput.Switch> next = input.switchIfRequested();
+    if (next.isPresent()) {
+      next.get().loss().ifPresent(lossListener);
+      closeTail();
+    }
+    return next.isPresent();
   }
 
   private void read(LeaseJournal.Tail current)
@@ -300,9 +316,12 @@ final class TailerSession {
         return;
       }
       if (entry == null) {
+        if (switchFile()) {
+          return;
+        }
         // A requested resync waits until all rows are read and the file exists, because closing
         // the tail loses the rows that only its open files have.
-        if (phase == Phase.TAILING && Files.exists(options.file()) && state.takeResyncRequest()) {
+        if (phase == Phase.TAILING && Files.exists(input.file()) && state.takeResyncRequest()) {
           closeTail();
         } else if (phase == Phase.TAILING) {
           sendCoverage(current);
@@ -323,7 +342,7 @@ final class TailerSession {
   private boolean isSkippedByGuest(FeedEntry entry) {
     return phase == Phase.READING
         && stream.feeder().isGuest()
-        && journal.marksLastEntries()
+        && input.journal().marksLastEntries()
         && entry instanceof FeedEntry.Update update
         && !update.exchange().getCurrent();
   }
@@ -357,7 +376,7 @@ final class TailerSession {
       LOG.warn(
           "event=resync_incomplete {} ends in the middle of an entry; the resync removes no leases"
               + " until the DHCP server writes the rest",
-          options.file());
+          input.file());
     }
     unfinishedBytes = unread;
     return unread == 0;
@@ -469,7 +488,7 @@ final class TailerSession {
       LOG.warn(
           "event=lease_file_missing {}: the lease file was deleted or renamed; still reading the"
               + " open file, and waiting for a new one",
-          options.file());
+          input.file());
     }
   }
 
@@ -520,7 +539,7 @@ final class TailerSession {
           .get()
           .save(
               new SavedPosition(
-                  options.positionOwner(),
+                  options.positionOwner(input.file()),
                   stream.feeder().epoch(),
                   session,
                   acked.sequence(),

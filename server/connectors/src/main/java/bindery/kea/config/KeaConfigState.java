@@ -15,7 +15,9 @@ import java.util.OptionalLong;
  * @param isLoaded whether the configuration is from the running server, or Kea has started or
  *     reloaded since the file changed
  * @param reportedLeaseFile the path in the status of the server that supplied the configuration;
- *     Kea reports it since 3.1.2
+ *     Kea reports it since 3.1.2. Otherwise the path that the environment of Kea's service gives
+ * @param hasLeftDataDirectory whether Kea has started without using the data directory that the
+ *     feeder's environment gives
  * @param problems what is wrong with the file or the control socket
  * @param error why the configuration is missing or outdated
  * @param serverFailure why the running server could not be read
@@ -26,11 +28,14 @@ public record KeaConfigState(
     OptionalLong fileChangedMillis,
     boolean isLoaded,
     Optional<String> reportedLeaseFile,
+    boolean hasLeftDataDirectory,
     BackupAck backupAck,
     Map<KeaRequirement, String> problems,
     Optional<String> error,
     Optional<IOException> serverFailure) {
   public Optional<KeaSettings> settings() {
-    return config.map(known -> new KeaSettings(known, version, isLoaded, reportedLeaseFile));
+    return config.map(
+        known ->
+            new KeaSettings(known, version, isLoaded, reportedLeaseFile, hasLeftDataDirectory));
   }
 }

@@ -20,19 +20,30 @@ public final class KeaSettings {
   private final String version;
   private final boolean isLoaded;
   private final Optional<String> reportedLeaseFile;
+  private final boolean hasLeftDataDirectory;
 
   /** The version is one such as 3.0.4, or empty if it is unknown. */
   KeaSettings(
-      KeaConfig config, String version, boolean isLoaded, Optional<String> reportedLeaseFile) {
+      KeaConfig config,
+      String version,
+      boolean isLoaded,
+      Optional<String> reportedLeaseFile,
+      boolean hasLeftDataDirectory) {
     this.config = config;
     this.version = version;
     this.isLoaded = isLoaded;
     this.reportedLeaseFile = reportedLeaseFile;
+    this.hasLeftDataDirectory = hasLeftDataDirectory;
   }
 
-  /** Returns the absolute path of the lease file as Kea sees it, if Kea has reported one. */
+  /** Returns the absolute path of the lease file as Kea sees it, if Kea or systemd shows it. */
   public Optional<String> reportedLeaseFile() {
     return reportedLeaseFile;
+  }
+
+  /** Returns whether Kea's files show that it has another data directory than the feeder. */
+  public boolean hasLeftDataDirectory() {
+    return hasLeftDataDirectory;
   }
 
   /** Returns whether Kea is known to run these settings. If not, it may still run older ones. */

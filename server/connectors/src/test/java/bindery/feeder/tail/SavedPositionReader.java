@@ -8,6 +8,10 @@ public final class SavedPositionReader {
 
   /** Returns the last acknowledged line; fails if no position was saved. */
   public static long line(Path file, TailerOptions options) throws Exception {
-    return new PositionFile(file, options.positionOwner()).load().orElseThrow().position().line();
+    return new PositionFile(file, options.positionOwner(options.file()))
+        .load()
+        .orElseThrow()
+        .position()
+        .line();
   }
 }

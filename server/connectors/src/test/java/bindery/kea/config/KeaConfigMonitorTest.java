@@ -413,7 +413,13 @@ final class KeaConfigMonitorTest {
 
     KeaConfig config = KeaConfigParser.parseFile(file, path -> {}, 1);
     Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
-    new KeaSettings(config, "3.0.4", /* isLoaded= */ true, Optional.empty()).check(problems);
+    new KeaSettings(
+            config,
+            "3.0.4",
+            /* isLoaded= */ true,
+            Optional.empty(),
+            /* hasLeftDataDirectory= */ false)
+        .check(problems);
 
     assertThat(problems).containsOnlyKeys(KeaRequirement.CONFIG_SIZE);
     KeaConfigLinks links = KeaConfigReader.read(config, "kea");

@@ -372,6 +372,21 @@ final class KeaLeaseTailTest {
   }
 
   @Test
+  void isPartialCopy_unlessAllFilesWereCopied() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    kea.cleanUp();
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    Path copy = Files.copy(kea.base, kea.base.resolveSibling("copy.csv"));
+    assertThat(KeaLeaseJournal.isPartialCopy(copy, kea.base)).isTrue();
+
+    Files.copy(kea.withSuffix(".2"), LeaseFileSet.withSuffix(copy, ".2"));
+    assertThat(KeaLeaseJournal.isPartialCopy(copy, kea.base)).isFalse();
+
+    KeaCsvRows.write(copy);
+    assertThat(KeaLeaseJournal.isPartialCopy(copy, kea.base)).isTrue();
+  }
+
+  @Test
   void resume_sameFile_continuesAfterRow() throws Exception {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
     KeaLeaseTail before = openTail();
