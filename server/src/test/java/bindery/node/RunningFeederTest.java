@@ -13,6 +13,7 @@ import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
 import bindery.cli.CommandRun;
 import bindery.feeder.AckListener;
+import bindery.feeder.CopyImport;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederEnvironment;
@@ -500,6 +501,59 @@ final class RunningFeederTest {
     awaitLeasesOnLink(2);
     new Feeder("live", leases, 1).awaitOutput("resynced", 1);
     awaitLeasesOnLink(3);
+  }
+
+  @Test
+  void importOfCopy_besideFeeder_isRefusedUntilTheFeederStops() throws Exception {
+    Feeder feeder = new Feeder("live", leaseFile("leases", 3), 1).awaitOutput("resynced", 1);
+    Path copy = leaseFile("copy", 5);
+    awaitConnected(true);
+
+    CommandRun refused = importInScript(copy);
+
+    assertThat(refused.exit()).isEqualTo(5);
+    assertThat(refused.err()).contains("has a running feeder", "nothing was imported", "--yes");
+    assertThat(status().getFeedersList()).map(FeederStatus::getName).containsExactly("live");
+    assertThat(importInScript(leaseFile("more", 4), "--add").exit()).isZero();
+    awaitLeasesOnLink(4);
+
+    feeder.stop();
+    awaitConnected(false);
+    assertThat(importInScript(copy).exit()).isZero();
+    awaitLeasesOnLink(5);
+  }
+
+  @Test
+  void importOfCopy_putsOmittedLeasesOnHold_untilACompleteCopyFollows() throws Exception {
+    succeed("link put %s 2001:db8:%d:1::/64".formatted(source, network));
+    Path whole = leaseFile("whole", 5);
+    assertThat(importInScript(whole).exit()).isZero();
+
+    CommandRun truncated = importInScript(leaseFile("truncated", 3));
+
+    assertThat(truncated.exit()).isZero();
+    assertThat(truncated.err())
+        .contains("lacks 2 of 5 leases", "on hold", "accept-sweep " + source);
+    assertThat(status().getWarningsList()).contains("sweep-held");
+    awaitLeasesOnLink(5);
+
+    assertThat(importInScript(whole).exit()).isZero();
+    eventually(() -> assertThat(status().getWarningsList()).doesNotContain("sweep-held"));
+    assertThat(importInScript(leaseFile("dump", 4), "--yes").exit()).isZero();
+    awaitLeasesOnLink(4);
+    Files.createFile(directory.resolve("kea-dhcp6-serverid"));
+    assertThat(importInScript(leaseFile("own", 3)).exit()).isZero();
+    awaitLeasesOnLink(3);
+  }
+
+  private CommandRun importInScript(Path file, String... options) {
+    String command = "feed kea-csv %s --source %s --server %s %s";
+    return CommandRun.of(
+        command.formatted(file, source, node.apiAddress(), String.join(" ", options)).split(" "));
+  }
+
+  private void awaitConnected(boolean isConnected) {
+    eventually(() -> assertThat(CopyImport.hasRunningFeeder(status())).isEqualTo(isConnected));
   }
 
   @Test

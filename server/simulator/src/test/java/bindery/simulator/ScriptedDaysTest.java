@@ -54,6 +54,14 @@ final class ScriptedDaysTest {
   }
 
   @Test
+  void importOfALabsFile_besideTheFeeder_isRefused() {
+    Scores scores = play("kea-csv", "120 import foreign 600");
+
+    assertThat(text()).contains("The import fails: REFUSED");
+    assertThat(scores.minutes().keySet()).as(text()).isSubsetOf(Score.UNKNOWN);
+  }
+
+  @Test
   void deadFeeder_losesRoutesWithAWarning_whichIsNeedlessUntilALeaseExpires() {
     Scores scores = play("kea-csv", "120 kill-feeder A 99999");
 

@@ -34,7 +34,7 @@ final class FeedRunner {
   private final boolean terminal;
   private final boolean isSync;
   private SyncPhase syncPhase = SyncPhase.OPEN;
-  private String sweepSummary = SweepSummary.UNKNOWN;
+  private String sweepSummary = "Resync finished.";
   private volatile long revision; // of the last acknowledgement
   private final RejectedLines rejected = new RejectedLines();
   private final FeedTracker tally = new FeedTracker(Scheduler.system(), rejected, rejected::warn);
@@ -92,7 +92,7 @@ final class FeedRunner {
         feed(stream);
       }
       if (syncPhase == SyncPhase.COMPLETE) {
-        sweepSummary = new SweepSummary(servers, feeder.source()).await(revision);
+        sweepSummary = new SweepSummary(servers, feeder).await(revision);
       }
     } catch (ApiException e) {
       throw toCommandException(e);

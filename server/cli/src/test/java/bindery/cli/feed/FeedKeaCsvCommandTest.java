@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.Checkout;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
+import bindery.command.ExitCode;
 import bindery.v1.Open;
 import io.grpc.Status;
 import java.io.IOException;
@@ -79,6 +80,19 @@ final class FeedKeaCsvCommandTest {
         .contains(file + ":3: incomplete entry at the end of the file, ignored")
         .contains("left out unfinished row 1");
     assertThat(node.exchanges).hasSize(1);
+  }
+
+  @Test
+  void feed_copyWhileNoNodeListens_givesUp() throws IOException {
+    Files.writeString(file, HEADER + ROW);
+    String address = node.address();
+    node.close();
+
+    CommandRun run =
+        CommandRun.of("feed", "kea-csv", file.toString(), "--server", address, "--timeout=1s");
+
+    assertThat(run.exit()).isEqualTo(ExitCode.UNREACHABLE.number());
+    assertThat(run.err()).contains(address);
   }
 
   @Test

@@ -9,6 +9,8 @@ import bindery.admin.health.SourceDiagnostics;
 import bindery.admin.health.SourceWarning;
 import bindery.feed.FeedService;
 import bindery.feed.SessionRegistry;
+import bindery.log.v1.Feeder;
+import bindery.log.v1.Source;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.query.Answer;
@@ -20,6 +22,8 @@ import bindery.simulator.time.Program;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.v1.AdminGrpc;
+import bindery.v1.FeederConnection;
+import bindery.v1.SourceStatus;
 import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
 import bindery.wire.ClientData;
@@ -81,7 +85,10 @@ final class NodeProcess {
         .forEach(method -> methods.put(method.getMethodDescriptor().getFullMethodName(), method));
   }
 
-  /** Reports what a feeder reads of the status. Without the jobs, it does not wait for a sweep. */
+  /**
+   * Reports what a feeder or an import reads of the status. Without the jobs, it does not wait for
+   * a sweep.
+   */
   private final class Admin extends AdminGrpc.AdminImplBase {
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> response) {
@@ -92,9 +99,26 @@ final class NodeProcess {
                 .setLeader(LocalReplica.NAME)
                 .setLevel(view.level())
                 .setRevision(view.revision())
+                .addAllSources(view.sources().stream().map(this::describe).toList())
                 .build());
       }
       response.onCompleted();
+    }
+
+    private SourceStatus describe(Source source) {
+      FeederActivity activity = FeederActivity.of(replica);
+      SourceStatus.Builder status = SourceStatus.newBuilder().setName(source.getName());
+      for (Feeder feeder : source.getFeedersList()) {
+        status
+            .addFeedersBuilder()
+            .setName(feeder.getName())
+            .setLongRunning(
+                activity
+                    .connection(source, feeder)
+                    .map(FeederConnection::getLongRunning)
+                    .orElse(false));
+      }
+      return status.build();
     }
   }
 

@@ -14,10 +14,12 @@ import bindery.kea.syntax.KeaFormatException;
 import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.simulator.time.Program;
+import com.google.common.base.Throwables;
 import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 
-/** Sends what {@code bindery feed kea-csv FILE} sends, without its prompt and its summary. */
+/** Imports a copy as {@code bindery feed kea-csv FILE} does in a script, without its summary. */
 final class FileImport {
   private FileImport() {}
 
@@ -28,7 +30,9 @@ final class FileImport {
         () -> {
           try {
             feed(file, channel.asServerList(), program);
-          } catch (ApiException | IOException | KeaFormatException | InterruptedException e) {
+          } catch (ApiException e) {
+            site.story().addReaction("The import fails: " + e.kind());
+          } catch (IOException | KeaFormatException | InterruptedException e) {
             site.story().addReaction("The import fails: " + e.getClass().getSimpleName());
           }
         };
@@ -39,11 +43,12 @@ final class FileImport {
       throws ApiException, IOException, KeaFormatException, InterruptedException {
     FeedTracker tracker =
         new FeedTracker(program, (lines, lease, reason) -> {}, (lines, warning) -> {});
-    FeederId id = new FeederId(SimulatedNode.SOURCE, "kea-csv-once", program.millis()).asImport();
+    FeedOptions options = FeedOptions.DEFAULT.withScheduler(program);
+    FeederId id = new FeederId(SimulatedNode.SOURCE, "kea-csv-once", program.millis());
     try (FeedInput input = KeaLeaseFileReader.open(file);
         FeedStream stream =
             FeedStream.open(
-                servers, id, FeedOptions.DEFAULT.withScheduler(program), tracker.begin())) {
+                servers, admit(servers, id, options).asImport(), options, tracker.begin())) {
       FeedEntryWriter writer = new FeedEntryWriter(stream, tracker);
       writer.beginSync(input::shareRead);
       for (FeedEntry entry = input.next(); entry != null; entry = input.next()) {
@@ -52,6 +57,26 @@ final class FileImport {
       stream.flush();
       writer.endSync(tracker.isClean());
       stream.flush();
+    }
+  }
+
+  // By reflection, because the simulator must also compile with the package of the baseline.
+  private static FeederId admit(ServerList servers, FeederId id, FeedOptions options)
+      throws ApiException, InterruptedException {
+    try {
+      return (FeederId)
+          Class.forName("bindery.feeder.CopyImport")
+              .getMethod("admit", ServerList.class, FeederId.class, FeedOptions.class)
+              .invoke(null, servers, id, options);
+    } catch (ClassNotFoundException e) {
+      return id; // release 1.0.0 checks nothing
+    } catch (InvocationTargetException e) {
+      Throwables.throwIfInstanceOf(e.getCause(), ApiException.class);
+      Throwables.throwIfInstanceOf(e.getCause(), InterruptedException.class);
+      Throwables.throwIfUnchecked(e.getCause());
+      throw new IllegalStateException(e);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("CopyImport.admit has changed", e);
     }
   }
 }
