@@ -13,8 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class LeaseFileOriginTest {
   private static final Path ELSEWHERE = Path.of("/nowhere/kea-leases6.csv");
   private static final String DHCPD_HEADER =
-      "# The format of this file is documented in the dhcpd.leases(5) manual page.\n"
-          + "authoring-byte-order little-endian;\n";
+      """
+      # The format of this file is documented in the dhcpd.leases(5) manual page.
+      authoring-byte-order little-endian;
+      """;
   private static final String DHCPD_LEASE =
       """
       ia-na 01:00:00:00:00:03:00:01:02:00:00:00:00:01 {
