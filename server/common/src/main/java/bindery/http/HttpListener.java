@@ -98,6 +98,11 @@ public final class HttpListener implements AutoCloseable {
     return (InetSocketAddress) listener.localAddress();
   }
 
+  /** Repeats a task on the event loop until the listener is closed. The task must not block. */
+  public void repeat(Duration interval, Runnable task) {
+    loops.scheduleWithFixedDelay(task, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
   /** Stops accepting connections, and leaves existing ones open. */
   public void stopListening() {
     ListeningSockets.close(List.of(listener), CLOSE_TIMEOUT.dividedBy(2));

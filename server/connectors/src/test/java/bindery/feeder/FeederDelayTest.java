@@ -16,12 +16,13 @@ import org.junit.jupiter.api.Test;
 /** Tests {@link ArrivalDelay} and {@link TailerDelay}. */
 final class FeederDelayTest {
   private long seconds = 1_800_000_000L;
+  private long extraNanos;
   private final InstantSource clock = () -> Instant.ofEpochSecond(seconds);
   private final ArrivalDelay arrival = new ArrivalDelay(clock, this::nanos);
   private final TailerDelay tailer = new TailerDelay(clock, this::nanos);
 
   private long nanos() {
-    return TimeUnit.SECONDS.toNanos(seconds);
+    return TimeUnit.SECONDS.toNanos(seconds) + extraNanos;
   }
 
   private Exchange aged(Operation operation, long ageSeconds) {
@@ -53,6 +54,28 @@ final class FeederDelayTest {
 
     arrival.record(aged(Operation.PUT, -100));
     assertThat(arrival.millis()).isZero();
+  }
+
+  @Test
+  void arrival_afterAStallWithoutGrants_givesEndsNoTime_untilTheBacklogIsRead() {
+    arrival.onTimer();
+    assertThat(endTime()).isEqualTo(seconds);
+
+    seconds += 8;
+    assertThat(endTime()).as("before the timer runs").isZero();
+    arrival.onTimer();
+    assertThat(endTime()).as("after the timer has run").isZero();
+    assertThat(arrival.millis()).isEqualTo(8_000);
+
+    for (long millis = 0; millis <= ArrivalDelay.SAMPLE_LIFETIME.toMillis(); millis += 200) {
+      extraNanos += TimeUnit.MILLISECONDS.toNanos(200);
+      arrival.onTimer();
+    }
+    assertThat(endTime()).isEqualTo(seconds);
+  }
+
+  private long endTime() {
+    return arrival.withEndTimes(aged(Operation.END, 9_000)).getLeases(0).getEndedAt();
   }
 
   @Test

@@ -1,5 +1,6 @@
 package bindery.kea.ha.listener;
 
+import bindery.feeder.ArrivalDelay;
 import bindery.http.HttpListener;
 import bindery.kea.ha.state.GapTracker;
 import io.netty.channel.ChannelHandlerContext;
@@ -86,6 +87,12 @@ public final class HaEndpoint implements HaListener {
               + " this peer's url in Kea's configuration)",
           e);
     }
+  }
+
+  /** Times the stalls of the thread that reads the requests, until the endpoint is closed. */
+  public HaEndpoint reportingStallsTo(ArrivalDelay delay) {
+    listener.repeat(ArrivalDelay.TIMER_INTERVAL, delay::onTimer);
+    return this;
   }
 
   public record Handlers(KeaRequestFilter filter, HaHttpHandler handler) {}
