@@ -16,10 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,21 +45,33 @@ public final class FeederNameGuard {
   private final Scheduler scheduler;
   private final LongSupplier random;
   private final long host;
+  private final ToLongFunction<Path> installation;
 
-  @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
+  @GuardedBy("this")
+  private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
-  @GuardedBy("this") private NameState state = NameState.STARTING;
+  @GuardedBy("this")
+  private NameState state = NameState.STARTING;
 
-  @GuardedBy("this") private RivalObserver rival = new RivalObserver();
+  @GuardedBy("this")
+  private RivalObserver rival = new RivalObserver();
 
-  @GuardedBy("this") private long instance;
+  @GuardedBy("this")
+  private long instance;
 
-  @GuardedBy("this") private long waitStartNanos;
+  // The upper half of each instance number, if the feeder has a state file.
+  @GuardedBy("this")
+  private OptionalInt stateTag = OptionalInt.empty();
 
-  @GuardedBy("this") private boolean missesLeases;
+  @GuardedBy("this")
+  private long waitStartNanos;
+
+  @GuardedBy("this")
+  private boolean missesLeases;
 
   // Set from a takeover by moved clients until the name is lost. The rival then stands by.
-  @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
+  @GuardedBy("this")
+  private OptionalLong replacesInstance = OptionalLong.empty();
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
@@ -91,14 +106,35 @@ public final class FeederNameGuard {
     scheduler = environment.scheduler();
     random = environment.random();
     host = environment.host();
+    installation = environment.installation();
     instance = newInstance();
-    identity.setInstallation(environment.installation().applyAsLong(ownPath));
+    identity.setInstallation(installation.applyAsLong(ownPath));
     waitStartNanos = scheduler.nanoTime();
     failureLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
   }
 
-  private long newInstance() {
-    return random.getAsLong() | 1;
+  private synchronized long newInstance() {
+    return withTag(random.getAsLong() | 1);
+  }
+
+  private synchronized long withTag(long number) {
+    return stateTag.isEmpty()
+        ? number
+        : (long) stateTag.getAsInt() << Integer.SIZE | Integer.toUnsignedLong((int) number);
+  }
+
+  /**
+   * Makes the instance numbers of all runs with this state file on this host recognizable. Call it
+   * before the first check or session.
+   */
+  synchronized void tagInstances(Path stateFile) {
+    stateTag = OptionalInt.of(Objects.hash(host, installation.applyAsLong(stateFile)));
+    instance = withTag(instance);
+  }
+
+  /** Returns whether an instance number has the tag of {@link #tagInstances}. */
+  synchronized boolean hasOwnTag(long other) {
+    return other != 0 && stateTag.isPresent() && withTag(other) == other;
   }
 
   /** Returns the session to open now; empty if the feeder must wait. */
@@ -126,7 +162,8 @@ public final class FeederNameGuard {
         new Claim(id, takesOver ? Optional.of(new Takeover(missingSince())) : Optional.empty()));
   }
 
-  @GuardedBy("this") private Optional<Instant> missingSince() {
+  @GuardedBy("this")
+  private Optional<Instant> missingSince() {
     if (!rival.isLongRunning() || rival.last().hasGuest()) {
       return Optional.empty();
     }
@@ -280,7 +317,8 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this") private void onTakingOver(Event cause) {
+  @GuardedBy("this")
+  private void onTakingOver(Event cause) {
     if (cause == Event.CLIENTS_MOVED) {
       replacesInstance = OptionalLong.of(rival.last().getInstance());
       LOG.warn(
@@ -292,7 +330,8 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this") private String rivalAddress() {
+  @GuardedBy("this")
+  private String rivalAddress() {
     return rival.last().getAddress().isEmpty() ? "an unknown address" : rival.last().getAddress();
   }
 

@@ -93,8 +93,9 @@ final class ScriptedDaysTest {
   @CsvSource({
     "kea-csv, 120 power-cut newcomers A 30 10, has lost its last rows",
     "kea-ha, 120 power-cut newcomers A 30 10, Kea has restarted without",
-    "kea-ha, 120 snapshot A 120; 150 arrive 30, it has older versions",
-    "kea-csv, 120 snapshot A 120; 150 arrive 30; 300 reload A, it has older versions"
+    "kea-ha, 120 snapshot A 120; 150 arrive 30, a return to a snapshot",
+    "kea-csv, 120 snapshot A 120; 150 arrive 30; 300 reload A, a return to a snapshot",
+    "kea-ha, 120 snapshot A 120; 150 arrive 30; 180 stop-feeder A 30, a return to a snapshot"
   })
   void leasesThatKeaHasLost_stayOnHold_untilTheyAreRenewed(
       String setup, String events, String evidence) {
@@ -119,6 +120,19 @@ final class ScriptedDaysTest {
             "120 power-off A 120; 360 kill-feeder A 120; 390 release 3; 420 restart-kea A; 600 reload A");
 
     assertThat(text()).doesNotContain("server_went_back", "sweep-held");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "kea-ha, 120 node-down 300; 450 kill-feeder A 30",
+    "kea-csv, 120 restore 120; 480 kill-feeder A 30",
+    "kea-csv, 120 failover power-off at-t1 no-reload; 600 failover power-off at-t1 no-reload"
+  })
+  @Tag("slow")
+  void outageRestoreOrFailback_isNoSnapshot(String setup, String events) {
+    var unused = play(setup, events);
+
+    assertThat(text()).doesNotContain("a return to a snapshot");
   }
 
   // The loss is known before the cluster can store it, and the feeder restarts meanwhile.
