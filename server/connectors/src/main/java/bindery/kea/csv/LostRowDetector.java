@@ -6,6 +6,7 @@ import bindery.feeder.tail.IdentifiedFile;
 import bindery.feeder.tail.OverwriteDetector;
 import java.io.IOException;
 import java.nio.channels.Channels;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -17,15 +18,21 @@ import java.time.Instant;
  *
  * <p>An administrator can change rows in an editor, delete a lease or empty the file. So unless the
  * feeder has crashed too, the file must be {@value #ROWS_MIN} rows shorter, and still have a row.
+ *
+ * <p>Kea does not sync the output of a cleanup either. A power cut can empty it, which loses the
+ * rows of all earlier files.
  */
 final class LostRowDetector {
   private static final int ROWS_MIN = 3;
 
   private LostRowDetector() {}
 
-  /** Returns true if this is still the file that had the row at that time, and now lacks it. */
+  /** Returns true if the file had the row at that time, and Kea has lost it since. */
   static boolean hasLost(Path file, FilePosition row, Instant readAt, boolean hasCrashed)
       throws IOException {
+    if (hasCrashed && isCleanupOutputEmpty(file)) {
+      return !hasRow(file, row) && !hasRow(LeaseFileSet.withSuffix(file, ".1"), row);
+    }
     try (IdentifiedFile opened = IdentifiedFile.open(file)) {
       // The device number can change at a reboot.
       if (opened.identity().inode() != row.file().inode()
@@ -37,6 +44,28 @@ final class LostRowDetector {
       return !findMoved(lines, row)
           && (hasCrashed
               || (lines.lineNumber() > 1 && row.line() - lines.lineNumber() >= ROWS_MIN));
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  // Kea adds a header to an empty file when it starts, so the file's time shows no cleanup.
+  private static boolean isCleanupOutputEmpty(Path file) throws IOException {
+    if (Files.exists(LeaseFileSet.withSuffix(file, ".completed"))) {
+      return false;
+    }
+    try (LineReader lines =
+        new LineReader(Files.newInputStream(LeaseFileSet.withSuffix(file, ".2")))) {
+      var unusedHeader = lines.nextComplete();
+      return !lines.nextComplete();
+    } catch (NoSuchFileException e) {
+      return false;
+    }
+  }
+
+  private static boolean hasRow(Path file, FilePosition row) throws IOException {
+    try (LineReader lines = new LineReader(Files.newInputStream(file))) {
+      return findMoved(lines, row);
     } catch (NoSuchFileException e) {
       return false;
     }

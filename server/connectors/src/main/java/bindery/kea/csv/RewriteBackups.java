@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,8 +30,8 @@ final class RewriteBackups {
   private RewriteBackups() {}
 
   /**
-   * Returns the backups that were last written at or after a time, in milliseconds since 1970.
-   * Returns none if the directory cannot be listed.
+   * Returns the backups that were last written at or after a time, in milliseconds since 1970,
+   * oldest first. Returns none if the directory cannot be listed.
    */
   static List<Path> writtenSince(Path base, long millis) throws IOException {
     List<Path> backups = new ArrayList<>();
@@ -43,6 +44,7 @@ final class RewriteBackups {
         backups.add(sibling);
       }
     }
+    backups.sort(Comparator.comparingLong(backup -> backup.toFile().lastModified()));
     return backups;
   }
 
@@ -66,7 +68,8 @@ final class RewriteBackups {
     return name.matches() && Integer.parseInt(name.group(1)) < PROCESS_ID_LIMIT;
   }
 
-  private static boolean isCopy(Path sibling, Path base) throws IOException {
+  /** Returns whether a lease file begins with all the bytes of a sibling. */
+  static boolean isCopy(Path sibling, Path base) throws IOException {
     try {
       long firstDifference = Files.mismatch(sibling, base);
       return firstDifference == -1 || firstDifference == Files.size(sibling);

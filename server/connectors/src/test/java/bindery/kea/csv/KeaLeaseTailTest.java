@@ -150,6 +150,52 @@ final class KeaLeaseTailTest {
   }
 
   @Test
+  void next_backupUnpackedBesideTheRenamedFile_flagsItsRowsAsCurrent() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    kea.cleanUp();
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT + 9));
+    Path renamed = Files.move(kea.base, kea.withSuffix(".bak1"));
+    Files.setLastModifiedTime(renamed, FileTime.fromMillis(2_000));
+    kea.createBase();
+    Files.setLastModifiedTime(kea.withSuffix(".2"), FileTime.fromMillis(1_000)); // as tar does
+
+    assertThat(readCurrent(openTail())).containsExactly(true);
+  }
+
+  /** Reads two grants, and starts a cleanup. Returns the position after the grants. */
+  private FilePosition stopBeforeCleanup() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+    KeaLeaseTail tail = openTail();
+    assertThat(read(tail)).containsExactly(1, 2);
+    kea.rotate();
+    return tail.position().orElseThrow();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void resume_rewriteDuringCleanup_readsKeasBackupFirst(boolean isComplete) throws Exception {
+    FilePosition position = stopBeforeCleanup();
+    kea.append(KeaLeaseFileSimulator.endRow(1, CLTT));
+    Files.move(kea.base, kea.withSuffix(".bak4711"));
+    kea.createBase();
+    kea.write(isComplete ? KeaLeaseFileSimulator.grantRow(2, CLTT) + "\n" : "2001:db8:1::2,00");
+
+    assertThat(read(resume(position))).isEqualTo(isComplete ? List.of(1, 2) : List.of(1));
+  }
+
+  @Test
+  void resume_administratorsCopiesDuringCleanup_areNotRead() throws Exception {
+    FilePosition position = stopBeforeCleanup();
+    kea.append(KeaLeaseFileSimulator.grantRow(3, CLTT));
+    Files.copy(kea.base, kea.withSuffix(".bak1"));
+    Files.copy(kea.withSuffix(".1"), kea.withSuffix(".bak2"));
+    KeaCsvRows.write(kea.withSuffix(".bak3"), KeaLeaseFileSimulator.endRow(1, CLTT - 9));
+    Files.setLastModifiedTime(kea.withSuffix(".bak3"), FileTime.fromMillis(1_000));
+
+    assertThat(read(resume(position))).containsExactly(3);
+  }
+
+  @Test
   void next_partialRow_waitsForLineFeed() throws Exception {
     String row = KeaLeaseFileSimulator.grantRow(7, CLTT);
     KeaLeaseTail tail = openTail();

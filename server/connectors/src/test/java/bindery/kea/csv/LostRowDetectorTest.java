@@ -121,6 +121,34 @@ final class LostRowDetectorTest {
     assertThat(hasLost()).isTrue();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "header\n", "\0\0\0\0"})
+  void cleanupFileThatAPowerCutHasEmptied_showsTheLoss(String text) throws IOException {
+    Path cleaned = Files.writeString(LeaseFileSet.withSuffix(file, ".2"), text);
+    Files.setLastModifiedTime(cleaned, FileTime.from(READ_AT.plusSeconds(1)));
+    Files.writeString(file, "header\n");
+    assertThat(hasLost()).isTrue();
+
+    Path next = Files.writeString(file.resolveSibling("new"), "header\n");
+    Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
+    assertThat(hasLost()).as("the row was read before the cleanup").isTrue();
+    assertThat(LostRowDetector.hasLost(file, lastRow, READ_AT, false)).isFalse();
+  }
+
+  @Test
+  void emptyCleanupFileOfANewServer_isNoEvidence() throws IOException {
+    Files.writeString(LeaseFileSet.withSuffix(file, ".2"), "header\n");
+    assertThat(hasLost()).isFalse();
+
+    Path rotated = Files.move(file, LeaseFileSet.withSuffix(file, ".1"));
+    Files.writeString(file, "header\n");
+    assertThat(hasLost()).as("during the next cleanup").isFalse();
+
+    Files.delete(rotated);
+    Files.writeString(LeaseFileSet.withSuffix(file, ".completed"), "header\nzero\n");
+    assertThat(hasLost()).as("at its end").isFalse();
+  }
+
   @Test
   void otherDeviceNumberAfterTheReboot_isStillEvidence() throws IOException {
     Files.writeString(file, "header\n");
