@@ -72,7 +72,7 @@ public final class KeaTailerFactory {
     return new ObservedJournal(
         new KeaLeaseJournal(
             file, options.pollInterval(), monitor::relayVariables, scheduler::nanoTime),
-        monitor::onExchange);
+        monitor);
   }
 
   private static BackgroundTask linkSyncTask(

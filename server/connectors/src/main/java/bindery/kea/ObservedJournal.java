@@ -1,19 +1,27 @@
 package bindery.kea;
 
 import bindery.feeder.FeedEntry;
+import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FeedEntry.Malformed;
+import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FilePosition;
 import bindery.feeder.tail.GapException;
 import bindery.feeder.tail.LeaseJournal;
+import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.csv.JoinedAddress;
+import bindery.model.Ipv6Address;
 import bindery.v1.Exchange;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Shows each exchange that is read from a journal to a listener, which must not block. */
-record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implements LeaseJournal {
+/**
+ * Compares each exchange of a journal with Kea's configuration. It shows the exchange to the
+ * monitor, and reports a lease with a {@link JoinedAddress} as malformed.
+ */
+record ObservedJournal(LeaseJournal journal, KeaConfigMonitor monitor) implements LeaseJournal {
   @Override
   public void check() throws IOException {
     journal.check();
@@ -26,12 +34,12 @@ record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implem
 
   @Override
   public Tail open() throws IOException {
-    return new ObservedTail(journal.open(), listener);
+    return new ObservedTail(journal.open(), monitor);
   }
 
   @Override
   public Tail resume(FilePosition position) throws IOException, GapException {
-    return new ObservedTail(journal.resume(position), listener);
+    return new ObservedTail(journal.resume(position), monitor);
   }
 
   @Override
@@ -40,14 +48,47 @@ record ObservedJournal(LeaseJournal journal, Consumer<Exchange> listener) implem
     return journal.hasLost(entry, readAt, hasCrashed);
   }
 
-  private record ObservedTail(Tail tail, Consumer<Exchange> listener) implements Tail {
+  private static final class ObservedTail implements Tail {
+    private final Tail tail;
+    private final KeaConfigMonitor monitor;
+    private @Nullable Update rest; // the other lease of an exchange with a joined address
+
+    ObservedTail(Tail tail, KeaConfigMonitor monitor) {
+      this.tail = tail;
+      this.monitor = monitor;
+    }
+
     @Override
     public @Nullable FeedEntry next() throws IOException, GapException {
-      FeedEntry entry = tail.next();
-      if (entry instanceof FeedEntry.Update update) {
-        listener.accept(update.exchange());
+      FeedEntry entry = rest == null ? tail.next() : rest;
+      rest = null;
+      if (entry instanceof Update update) {
+        monitor.onExchange(update.exchange());
+        return withoutJoinedAddress(update);
       }
       return entry;
+    }
+
+    // Kea loads such a row as a lease of its own, so feeding the second address could later undo a
+    // change of the real lease.
+    private FeedEntry withoutJoinedAddress(Update update) {
+      Exchange exchange = update.exchange();
+      for (int i = 0; i < exchange.getLeasesCount(); i++) {
+        byte[] bytes = exchange.getLeases(i).getAddress().toByteArray();
+        if (JoinedAddress.isJoined(bytes, () -> monitor.rangesOf(exchange.getSubnetId()))) {
+          LineRange line = LineRange.of(update.lines().name(), update.lines().first());
+          if (exchange.getLeasesCount() > 1) {
+            rest = new Update(line, exchange.toBuilder().removeLeases(i).build());
+          }
+          String address = Ipv6Address.of(bytes).toString();
+          return new Malformed(
+              line,
+              address,
+              "address: %s begins with a part of another row, as after a full disk (expected an address or prefix of subnet %s)"
+                  .formatted(address, exchange.getSubnetId()));
+        }
+      }
+      return update;
     }
 
     @Override

@@ -3,6 +3,7 @@ package bindery.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.feeder.tail.SavedPositionReader;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.config.FakeKeaControlSocket;
 import bindery.kea.csv.KeaCsvRows;
@@ -110,6 +111,22 @@ final class KeaTailerTest extends TailerTestBase {
     assertThat(cluster.syncs()).isEqualTo(1);
     assertThat(cluster.exchanges()).isEqualTo(3);
     assertThat(cluster.opens().get(1).getEpoch()).isEqualTo(cluster.opens().get(0).getEpoch());
+  }
+
+  @Test
+  void run_otherDeviceNumberAfterAReboot_resumesWithoutResync() throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    RunningTailer first = start().awaitCaughtUp();
+    awaitSavedLine(2);
+    first.stop();
+    SavedPositionReader.changeDevice(positionFile, options());
+    statusLines.clear();
+
+    kea.append(KeaLeaseFileSimulator.grantRow(2, CLTT));
+    var unused = start().awaitCaughtUp();
+
+    awaitActiveLeases(1, 2);
+    assertThat(statusLines).noneMatch(line -> line.contains("full resync"));
   }
 
   @Test
@@ -261,6 +278,27 @@ final class KeaTailerTest extends TailerTestBase {
         .atMost(Duration.ofSeconds(20))
         .untilAsserted(
             () -> assertThat(cluster.links()).containsExactlyInAnyOrder("kea1/1", "kea1/2"));
+  }
+
+  @Test
+  void run_addressJoinedFromTwoRows_isReportedAndNotFed() throws Exception {
+    Path configuration =
+        Files.writeString(
+            directory.resolve("kea-dhcp6.conf"),
+            "{ \"Dhcp6\": { \"subnet6\": [ { \"id\": 1, \"subnet\": \"2001:db8:1::/64\" } ] } }");
+    kea.append(
+        "2001:db8:" + KeaLeaseFileSimulator.grantRow(7, CLTT),
+        KeaLeaseFileSimulator.grantRow(2, CLTT));
+
+    RunningTailer running =
+        new RunningTailer(Optional.empty(), Optional.of(configuration)).awaitCaughtUp();
+
+    assertThat(cluster.activeLeases()).containsExactly(2);
+    assertThat(running.findings())
+        .singleElement()
+        .satisfies(
+            finding ->
+                assertThat(finding.getMessage()).contains("csv:2", "2001:db8:2001:db8:1::7"));
   }
 
   @Test

@@ -13,6 +13,7 @@ import bindery.feeder.tail.SavedPositionReader;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaLeaseFileSimulator;
+import bindery.v1.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -126,6 +127,10 @@ abstract class TailerTestBase {
           .until(() -> tailer.isCaughtUp() || completion.isDone());
       assertThat(completion).isNotDone();
       return this;
+    }
+
+    List<Finding> findings() {
+      return tailer.findings();
     }
 
     void requestResync() {

@@ -66,6 +66,17 @@ record SavedPosition(
     }
   }
 
+  SavedPosition onDevice(long device) {
+    FilePosition moved =
+        new FilePosition(
+            new FileIdentity(device, position.file().inode()),
+            position.offset(),
+            position.line(),
+            position.rowBytes(),
+            position.rowCrc());
+    return new SavedPosition(owner, epoch, session, sequence, incarnation, isSwept, moved);
+  }
+
   String format() {
     List<String> values =
         List.of(

@@ -7,6 +7,7 @@ import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -59,6 +60,16 @@ public record KeaConfig(
   Stream<Subnet> allSubnets() {
     return Stream.concat(
         subnets.stream(), networks.stream().flatMap(network -> network.subnets().stream()));
+  }
+
+  /** Returns the prefix and the prefix pools of a subnet; empty if no subnet has this ID. */
+  List<Ipv6Prefix> rangesOf(long subnetId) {
+    List<Ipv6Prefix> ranges = new ArrayList<>();
+    for (Subnet subnet : allSubnets().filter(each -> each.id() == subnetId).toList()) {
+      Optional.ofNullable(subnet.prefix()).ifPresent(written -> ranges.add(written.prefix()));
+      ranges.addAll(subnet.pools());
+    }
+    return ranges;
   }
 
   boolean hasSubnetsOf(KeaConfig other) {

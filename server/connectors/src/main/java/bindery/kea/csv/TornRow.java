@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Any other line stays malformed, because a wrong guess would route another customer's prefix.
  *
  * <p>After a cut in the first cell, the two parts can form a valid address. {@link #isJoinedPrefix}
- * recognizes most such prefixes. The others, and all such leases of single addresses, look exactly
- * like correct rows.
+ * recognizes most such prefixes. For the others, and for single addresses, {@link JoinedAddress}
+ * needs the subnets.
  */
 final class TornRow {
   private static final Pattern ROUTABLE =

@@ -14,4 +14,12 @@ public final class SavedPositionReader {
         .position()
         .line();
   }
+
+  /** Changes the saved device number, as if the disk had had another one before a reboot. */
+  public static void changeDevice(Path file, TailerOptions options) throws Exception {
+    PositionFile positionFile = new PositionFile(file, options.positionOwner(options.file()));
+    SavedPosition saved = positionFile.load().orElseThrow();
+    positionFile.save(saved.onDevice(saved.position().file().device() + 1));
+    positionFile.markStopped();
+  }
 }
