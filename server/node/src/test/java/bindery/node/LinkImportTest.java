@@ -10,11 +10,20 @@ import bindery.kea.config.KeaLink;
 import bindery.kea.link.LinkImporter;
 import bindery.model.HostPort;
 import bindery.model.Ipv6Prefix;
+import bindery.v1.FeedGrpc;
 import bindery.v1.Link;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -29,6 +38,59 @@ final class LinkImportTest {
         List.of(),
         List.of(),
         List.of((long) subnet));
+  }
+
+  /** Returns the node's servers, with an action between a plan and its changes. */
+  private static ServerList beforeChanges(SingleNodeCluster node, Runnable action) {
+    ClientInterceptor interceptor =
+        new ClientInterceptor() {
+          @Override
+          public <Q, R> ClientCall<Q, R> interceptCall(
+              MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+            if (method.equals(FeedGrpc.getChangeLinksMethod())) {
+              action.run();
+            }
+            return next.newCall(method, options);
+          }
+        };
+    return ServerList.forChannel(
+        HostPort.parse(node.apiAddress()),
+        ManagedChannelBuilder.forTarget(node.apiAddress())
+            .usePlaintext()
+            .intercept(interceptor)
+            .build());
+  }
+
+  @Test
+  void apply_sameSubnetAsAConcurrentImport_joinsItsLink_butKeepsAnOperatorsOverlap(
+      @TempDir Path directory) throws Exception {
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory);
+        ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
+      LinkClient client = new LinkClient(servers, Duration.ofSeconds(60));
+      FutureTask<LinkImporter.Result> east =
+          new FutureTask<>(
+              () -> new LinkImporter(client, line -> {}).apply(List.of(link("east/1", 1)), "east"));
+      List<KeaLink> westLinks = List.of(link("west/1", 1), link("west/2", 2));
+      try (ServerList slow = beforeChanges(node, east)) {
+        LinkImporter west =
+            new LinkImporter(new LinkClient(slow, Duration.ofSeconds(60)), line -> {});
+
+        assertThat(west.apply(westLinks, "west").deleted()).containsExactly("west/1");
+        assertThat(east.get().added()).containsExactly("east/1");
+        List<Link> merged = client.list().getLinksList();
+        assertThat(merged).extracting(Link::getName).containsExactly("east/1", "west/2");
+        assertThat(merged).extracting(Link::getSubnetsCount).containsExactly(2, 1);
+        assertThat(west.apply(westLinks, "west").hasChanges()).isFalse();
+
+        Link shared = merged.get(0);
+        var unused = client.put(shared.toBuilder().removeSubnets(1).build(), OptionalLong.empty());
+        unused =
+            client.put(
+                shared.toBuilder().setName("west/1").removeSubnets(0).build(),
+                OptionalLong.empty());
+        assertThat(west.apply(westLinks, "west").hasChanges()).isFalse();
+      }
+    }
   }
 
   @Test

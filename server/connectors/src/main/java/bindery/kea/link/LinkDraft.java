@@ -7,6 +7,9 @@ import org.jspecify.annotations.Nullable;
 final class LinkDraft {
   final String name;
 
+  /** The cluster numbers the links as they are created; 0 for a new link. */
+  final long id;
+
   /** Version of the stored link; 0 for a new link. */
   final long version;
 
@@ -24,6 +27,7 @@ final class LinkDraft {
 
   LinkDraft(Link stored, String source) {
     name = stored.getName();
+    id = Integer.toUnsignedLong(stored.getId());
     version = stored.getVersion();
     before = LinkContents.of(stored, source);
     after = before.copy();

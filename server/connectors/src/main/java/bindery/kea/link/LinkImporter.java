@@ -50,6 +50,9 @@ public final class LinkImporter {
   private final LinkClient client;
   private final Consumer<String> listener;
   private final boolean isAtomic;
+  // The links that an import may have created. They outlast a failed call, so that the next import
+  // looks for their duplicates.
+  private final Set<String> created = new HashSet<>();
 
   /**
    * Creates an importer for a feeder. It removes nothing that a live lease uses, because Kea may
@@ -171,6 +174,21 @@ public final class LinkImporter {
       throws ApiException, InterruptedException {
     ImportRun run = new ImportRun(links, isComplete, source);
     run.replan();
+    applyPlan(run);
+    if (!created.isEmpty()) {
+      // The cluster checks only the name of a new link, so another source may have created a link
+      // for the same prefix since the plan.
+      run.replan();
+      if (run.plan.changes().stream()
+          .anyMatch(change -> change.isDeletion() && created.contains(change.name()))) {
+        applyPlan(run);
+      }
+      created.clear();
+    }
+    return run.result();
+  }
+
+  private void applyPlan(ImportRun run) throws ApiException, InterruptedException {
     if (!run.applyInBatches()) {
       if (isAtomic) {
         listener.accept(NOT_ATOMIC_NOTICE);
@@ -181,7 +199,6 @@ public final class LinkImporter {
         run.applySkippingRefused();
       }
     }
-    return run.result();
   }
 
   private final class ImportRun {
@@ -213,19 +230,23 @@ public final class LinkImporter {
       plan = NO_PLAN; // frees its memory for the next one
       plan = computePlan();
       versions.clear();
+      plan.changes().stream()
+          .filter(change -> change.storedVersion() == 0)
+          .forEach(change -> created.add(change.name()));
       isSummarized |= plan.changes().size() > LISTED_CHANGES_MAX;
     }
 
     private LinkMergePlanner.Plan computePlan() throws ApiException, InterruptedException {
       Iterable<Link> stored = EncodedLink.compact(client.list().getLinksList());
-      LinkMergePlanner.Plan full = LinkMergePlanner.plan(links, isComplete, source, stored);
+      LinkMergePlanner.Plan full =
+          LinkMergePlanner.plan(links, isComplete, source, stored, Set.of(), created);
       kept = List.of();
       if (isAtomic || full.changes().stream().allMatch(change -> change.storedVersion() == 0)) {
         return full;
       }
       Map<String, EncodedLink> planned = full.finalLinks();
       LinkMergePlanner.Plan safe =
-          LinkMergePlanner.plan(links, isComplete, source, stored, planned.keySet());
+          LinkMergePlanner.plan(links, isComplete, source, stored, planned.keySet(), created);
       if (safe.equals(full)) {
         return full; // it only adds and moves
       }
@@ -233,7 +254,7 @@ public final class LinkImporter {
         Set<String> inUse =
             Set.copyOf(
                 client.findInUse(planned.values().stream().map(EncodedLink::decode).toList()));
-        safe = LinkMergePlanner.plan(links, isComplete, source, stored, inUse);
+        safe = LinkMergePlanner.plan(links, isComplete, source, stored, inUse, created);
       } catch (ApiException e) {
         LOG.info(
             "event=link_usage_unknown {}; cannot check which subnets have live leases, so this"

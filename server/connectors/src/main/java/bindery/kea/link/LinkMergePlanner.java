@@ -8,6 +8,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.v1.Link;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +25,10 @@ import java.util.stream.Stream;
  * <p>A configured link is merged into a stored link that shares a prefix with it, so that both
  * servers of an HA pair use one link although they name it differently. Otherwise it is merged into
  * the stored link of the same name, if they share a subnet id. Otherwise it is new.
+ *
+ * <p>Two sources that import at once can each create a link for the same prefix. The source with
+ * the newer link then merges it into the older one. It does so only for a link that it has just
+ * created, because an operator may want links to overlap.
  *
  * <p>Anything that the configuration now has on another link moves there, for example a relay, or a
  * subnet that joined a shared network. A link left empty is deleted.
@@ -112,19 +117,25 @@ public final class LinkMergePlanner {
    */
   public static Plan plan(
       List<KeaLink> links, boolean isComplete, String source, Iterable<Link> stored) {
-    return plan(links, isComplete, source, stored, Set.of());
+    return plan(links, isComplete, source, stored, Set.of(), Set.of());
   }
 
-  /** Plans an import in which the stored links named in {@code kept} lose only what moves. */
+  /**
+   * Plans the changes, with exceptions for some stored links.
+   *
+   * @param kept the stored links that lose only what moves
+   * @param created the stored links that this import has created
+   */
   static Plan plan(
       List<KeaLink> links,
       boolean isComplete,
       String source,
       Iterable<Link> stored,
-      Set<String> kept) {
+      Set<String> kept,
+      Set<String> created) {
     LinkMergePlanner merge = new LinkMergePlanner(source, stored, links);
     merge.drafts.values().forEach(draft -> draft.isKept = kept.contains(draft.name));
-    Map<KeaLink, LinkDraft> targets = merge.assignTargets(links);
+    Map<KeaLink, LinkDraft> targets = merge.assignTargets(links, created);
     targets.forEach(merge::removeFromOtherLinks);
     merge.removeReassignedSelectors(targets, isComplete);
     merge.moveToSuccessors();
@@ -140,12 +151,15 @@ public final class LinkMergePlanner {
   }
 
   /** Maps each configured link to a distinct target link, in configuration order. */
-  private Map<KeaLink, LinkDraft> assignTargets(List<KeaLink> links) {
+  private Map<KeaLink, LinkDraft> assignTargets(List<KeaLink> links, Set<String> created) {
     Map<KeaLink, LinkDraft> found = new HashMap<>();
-    // Matching by name comes first, so that a link keeps its name if possible.
+    // Matching by name precedes that by prefix, so that a link keeps its name if possible.
     for (Function<KeaLink, Optional<LinkDraft>> search :
         List.<Function<KeaLink, Optional<LinkDraft>>>of(
-            this::findByPrefixAndName, this::findByPrefix, this::findRenumbered)) {
+            link -> findOlderDuplicate(link, created),
+            this::findByPrefixAndName,
+            this::findByPrefix,
+            this::findRenumbered)) {
       for (KeaLink link : links) {
         if (!found.containsKey(link)) {
           search.apply(link).ifPresent(draft -> found.put(link, claim(draft)));
@@ -165,8 +179,24 @@ public final class LinkMergePlanner {
     return draft;
   }
 
+  private Optional<LinkDraft> findOlderDuplicate(KeaLink link, Set<String> created) {
+    return link.subnetIds().stream()
+        .map(bySubnet::get)
+        .filter(own -> own != null && created.contains(own.name))
+        .flatMap(
+            own ->
+                candidates(link)
+                    .filter(other -> other.id < own.id && other.before.subnetIds.isEmpty()))
+        .min(Comparator.comparingLong(other -> other.id));
+  }
+
+  // A link with only a placeholder has been merged, by a feeder that may not delete it.
   private Optional<LinkDraft> findByPrefixAndName(KeaLink link) {
-    return candidates(link).filter(draft -> draft.name.equals(link.name())).findFirst();
+    return candidates(link)
+        .filter(draft -> draft.name.equals(link.name()))
+        .filter(
+            draft -> draft.before.subnetIds.stream().noneMatch(LinkChangeSequencer::isPlaceholder))
+        .findFirst();
   }
 
   private Optional<LinkDraft> findByPrefix(KeaLink link) {

@@ -178,6 +178,45 @@ final class LinkMergePlannerTest {
     assertThat(links()).containsExactly("a/1 [2001:db8:1::/64, 2001:db8:2::/64] [a:1, b:9, b:10]");
   }
 
+  private List<Link> duplicates(String... sources) {
+    List<Link> links = new ArrayList<>();
+    for (String source : sources) {
+      Link created =
+          plan(source, link(source + "/1", "2001:db8:1::/64", "", 1L)).changes().get(0).link();
+      links.add(created.toBuilder().setId(links.size() + 1).setVersion(1).build());
+    }
+    return links;
+  }
+
+  private static List<LinkMergePlanner.Change> merge(
+      String source, List<Link> links, Set<String> created) {
+    KeaLink own = link(source + "/1", "2001:db8:1::/64", "", 1L);
+    return LinkMergePlanner.plan(List.of(own), true, source, links, Set.of(), created).changes();
+  }
+
+  @Test
+  void plan_linksCreatedAtOnce_allMergeIntoTheOldest() {
+    List<Link> links = duplicates("c", "a", "b");
+
+    assertThat(merge("c", links, Set.of("c/1"))).isEmpty();
+    assertThat(merge("b", links, Set.of("b/1")))
+        .extracting(LinkMergePlanner.Change::name)
+        .containsOnly("b/1", "c/1");
+  }
+
+  @Test
+  void plan_mergedDuplicateThatTheFeederMayNotDelete_isNotUsedAgain() {
+    List<Link> links = duplicates("a", "b");
+    links.forEach(link -> stored.put(link.getName(), link));
+    merge("b", links, Set.of("b/1")).stream()
+        .filter(change -> !change.isDeletion())
+        .forEach(change -> stored.put(change.name(), change.link()));
+
+    assertThat(merge("b", List.copyOf(stored.values()), Set.of()))
+        .singleElement()
+        .matches(LinkMergePlanner.Change::isDeletion);
+  }
+
   @Test
   void plan_importedAgain_changesNothing() {
     KeaLink link = link("net", "2001:db8:1::/64", "fe80::1", 1L);
