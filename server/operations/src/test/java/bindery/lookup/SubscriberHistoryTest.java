@@ -96,6 +96,44 @@ final class SubscriberHistoryTest {
   }
 
   @Test
+  void clientOnAnotherLink_isOnlyTheLastKnownHolderOfItsOldLease(@TempDir Path directory) {
+    try (LookupFixture moved =
+        new LookupFixture(
+            QueryStoreFixture.open(directory)
+                .link("a", List.of("2001:db8:a::/64"), List.of())
+                .link("b", List.of("2001:db8:b::/64"), List.of()))) {
+      moved.store.feed(grant(ALICE, "2001:db8:a::1")).heartbeat();
+      moved
+          .store
+          .at(START + 10)
+          .feed(
+              grant(ALICE, "2001:db8:b::1")
+                  .setLink(QueryStoreFixture.exchange(0, "b").getLink())
+                  .setCltt(START + 10));
+      moved.store.at(START + 30).heartbeat();
+      LeaseHistoryRequest.Builder request =
+          LeaseHistoryRequest.newBuilder().setAt("@" + (START + 20));
+
+      assertThat(
+              moved
+                  .lookup
+                  .history(request.setSearch(any(ALICE)).build(), LookupFixture.CALLER)
+                  .getPeriodsList())
+          .extracting(period -> period.getLease() + " " + period.getUncertain())
+          .containsExactly("2001:db8:a::1 true", "2001:db8:b::1 false");
+      assertThat(
+              moved
+                  .lookup
+                  .history(
+                      request.clearSearch().setAddress("2001:db8:a::1").build(),
+                      LookupFixture.CALLER)
+                  .getUnknownList())
+          .singleElement()
+          .matches(time -> time.getDescription().contains("another link"));
+    }
+  }
+
+  @Test
   void storedDuid_needsNoScan() {
     assertThat(fixture.find(any(BOB)).getInterpretationsList())
         .allMatch(text -> text.matches("(DUID|remote-ID) .*"));

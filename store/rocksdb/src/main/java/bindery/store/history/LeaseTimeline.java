@@ -11,8 +11,11 @@ import bindery.store.row.LeaseDescription;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Lists who held an address during a range of time, and for which parts of that range the list may
@@ -28,18 +31,23 @@ import java.util.Set;
  * @param recordedFrom the time at which complete records begin
  * @param unknownBeforeStarts the unknown seconds that directly precede a period, in the range or
  *     not
+ * @param afterMoves for each period whose client has appeared on another link, the part of the
+ *     range from then on. The server gave the lease to no other client, so this doubt affects no
+ *     other period
  */
 public record LeaseTimeline(
     List<Period> periods,
     List<Unknown> unknown,
     boolean isTruncated,
     long recordedFrom,
-    Set<Long> unknownBeforeStarts) {
+    Set<Long> unknownBeforeStarts,
+    Map<Period, Unknown> afterMoves) {
 
   public LeaseTimeline {
     periods = List.copyOf(periods);
     unknown = List.copyOf(unknown);
     unknownBeforeStarts = Set.copyOf(unknownBeforeStarts);
+    afterMoves = Map.copyOf(afterMoves);
   }
 
   /** Returns this timeline with at most that many periods. */
@@ -47,7 +55,27 @@ public record LeaseTimeline(
     return periods.size() <= limit
         ? this
         : new LeaseTimeline(
-            periods.subList(0, limit), unknown, true, recordedFrom, unknownBeforeStarts);
+            periods.subList(0, limit),
+            unknown,
+            true,
+            recordedFrom,
+            unknownBeforeStarts,
+            afterMoves);
+  }
+
+  /** Returns the times in which a period's client may not have held its lease, oldest first. */
+  public List<Unknown> doubtsAbout(Period period) {
+    Unknown afterMove = afterMoves.get(period);
+    return afterMove == null ? unknown : unknownWith(List.of(afterMove));
+  }
+
+  /** Returns the unknown times and the doubts about all periods, oldest first. */
+  public List<Unknown> allDoubts() {
+    return unknownWith(periods.stream().map(afterMoves::get).filter(Objects::nonNull).toList());
+  }
+
+  private List<Unknown> unknownWith(List<Unknown> more) {
+    return Unknown.merge(Stream.concat(unknown.stream(), more.stream()).toList());
   }
 
   /** Returns true if the client may have held the lease before its period. */
@@ -213,7 +241,9 @@ public record LeaseTimeline(
       /** An update arrived after a newer one. */
       LATE_UPDATE,
       /** The lease was on hold, or its end was disputed, and it has not ended. */
-      ON_HOLD
+      ON_HOLD,
+      /** The holder has appeared on another link, and has not renewed the lease since. */
+      OTHER_LINK
     }
   }
 }
