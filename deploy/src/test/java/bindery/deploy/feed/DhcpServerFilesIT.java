@@ -323,6 +323,52 @@ final class DhcpServerFilesIT {
   }
 
   @Test
+  void realDhcpd_restartedWithOtherHostsAndRanges_isFollowed() throws Exception {
+    String subnet =
+        "option dhcp6.rapid-commit; subnet6 2001:db8:d::/64 { prefix6 3fff:f:0:%1$s:: 3fff:f:0:%1$s:: /56; }";
+    String host =
+        "host shop { host-identifier option dhcp6.client-id 0:3:0:1:2:0:5e:70:0:%s; fixed-prefix6 3fff:f:0:%s::/56; }";
+    String dynamic = "0003000102005e700001";
+    String former = "0003000102005e700002";
+    String successor = "0003000102005e700003";
+    Path config = write("restarted.conf", subnet.formatted(100) + host.formatted(2, 2000));
+    Path leaseFile = write("restarted.leases", "");
+    run(0, "link put restarted 2001:db8:f::/64 --pool 3fff:f::/48");
+    assertThat(runDhcpd(config, leaseFile, dynamic, former).lines())
+        .containsExactly("3fff:f:0:100::/56", "3fff:f:0:2000::/56");
+
+    try (var feeder =
+        node.startFeeder(
+            "restarted",
+            "dhcpd",
+            leaseFile.toString(),
+            "--follow",
+            "--source=restarted",
+            "--dhcpd-config=" + config)) {
+      awaitLease(former, "3fff:f:0:2000::/56");
+
+      Files.writeString(config, subnet.formatted(100) + host.formatted(3, 3000));
+      assertThat(runDhcpd(config, leaseFile, successor).lines())
+          .containsExactly("3fff:f:0:3000::/56");
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(leases("link 2001:db8:f::1"))
+                      .containsExactlyInAnyOrder("3fff:f:0:100::/56", "3fff:f:0:3000::/56"));
+      assertThat(feeder.log()).doesNotContain("server_went_back", "lease_file_gap");
+
+      Files.writeString(config, subnet.formatted(200) + host.formatted(3, 3000));
+      assertThat(runDhcpd(config, leaseFile, dynamic).lines()).containsExactly("3fff:f:0:200::/56");
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> run("source list").out().contains("sweep held back: 1 of 3"));
+      assertThat(leases("client " + dynamic)).contains("3fff:f:0:100::/56");
+    }
+    run(0, "source remove restarted --yes");
+  }
+
+  @Test
   void realDhcpd_fedAsDocumented_yieldsAllClients() throws Exception {
     Path leaseFile = write("dhcpd6.leases", "");
     CommandResult served =

@@ -8,12 +8,17 @@ import bindery.feeder.tail.GapException;
 import bindery.feeder.tail.IdentifiedFile;
 import bindery.feeder.tail.LeaseJournal;
 import bindery.feeder.tail.OverwriteDetector;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +32,9 @@ import org.jspecify.annotations.Nullable;
  * previous one is now {@code FILE~}; anything else is a gap. It is read from the start, which
  * repeats known leases. A file that is truncated or overwritten in place is also a gap.
  *
+ * <p>Each rewrite begins with the server's DUID, if dhcpd has one. A starting dhcpd writes the DUID
+ * again after the rewrite. That tells a start from the hourly rewrite.
+ *
  * <p>Holds one declaration and two open files. Not thread-safe; the caller closes it.
  */
 final class DhcpdLeaseTail implements LeaseJournal.Tail {
@@ -36,12 +44,30 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
   private OpenFile current;
   private @Nullable OpenFile next; // read after the current file
   private final long sizeAtOpen;
+  private final Listener listener;
+  private Iterator<FeedEntry> additions = Collections.emptyIterator();
+  private boolean isListenerDue = true;
+  private boolean hasReachedEnd; // of the file and of the first additions
   private long rotations;
   private long lastSeenNanos;
   private long lastPollNanos;
 
-  private DhcpdLeaseTail(Path base, Duration interval, LongSupplier nanoClock, OpenFile current)
+  /** Adds to the lease file what dhcpd does not write there. */
+  interface Listener {
+    /**
+     * Called at the end of the file: the first time, and after each start of dhcpd.
+     *
+     * @param start when dhcpd has started; empty if the current file is not from a start
+     * @param isRestart whether the tail has also read the file from before that start
+     * @return the entries that the tail returns next
+     */
+    List<FeedEntry> onEndOfFile(Optional<Instant> start, boolean isRestart) throws IOException;
+  }
+
+  private DhcpdLeaseTail(
+      Path base, Duration interval, LongSupplier nanoClock, Listener listener, OpenFile current)
       throws IOException {
+    this.listener = listener;
     this.base = base;
     this.interval = interval;
     this.nanoClock = nanoClock;
@@ -51,13 +77,17 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     lastPollNanos = lastSeenNanos;
   }
 
-  static DhcpdLeaseTail open(Path base, Duration interval, LongSupplier nanoClock)
-      throws IOException {
-    return new DhcpdLeaseTail(base, interval, nanoClock, OpenFile.open(base));
+  static DhcpdLeaseTail open(
+      Path base, Duration interval, LongSupplier nanoClock, Listener listener) throws IOException {
+    return new DhcpdLeaseTail(base, interval, nanoClock, listener, OpenFile.open(base));
   }
 
   static DhcpdLeaseTail resume(
-      Path base, FilePosition position, Duration interval, LongSupplier nanoClock)
+      Path base,
+      FilePosition position,
+      Duration interval,
+      LongSupplier nanoClock,
+      Listener listener)
       throws IOException, GapException {
     for (Path path : new Path[] {base, backupPath(base)}) {
       if (FileIdentity.find(path).equals(Optional.of(position.file()))) {
@@ -71,7 +101,7 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
           }
         }
         if (isResumed) {
-          return new DhcpdLeaseTail(base, interval, nanoClock, file);
+          return new DhcpdLeaseTail(base, interval, nanoClock, listener, file);
         }
       }
     }
@@ -83,21 +113,79 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
             base, backupPath(base).getFileName(), position, position.file()));
   }
 
-  private static Path backupPath(Path base) {
+  /**
+   * Returns true if neither the file nor its backup has this entry, and the older of them has no
+   * grant from after {@code readAt}. Otherwise dhcpd may have dropped the entry in a rewrite.
+   *
+   * <p>The files' metadata proves nothing: a rewrite can reuse an inode number, and Debian's init
+   * script touches the file.
+   */
+  static boolean hasLost(Path base, FilePosition lastRead, Instant readAt) throws IOException {
+    boolean hasLaterGrant = true; // without any file, nothing is known
+    for (Path path : List.of(base, backupPath(base))) {
+      try (OpenFile file = OpenFile.open(path)) {
+        hasLaterGrant = false;
+        for (FeedEntry entry = file.next(); entry != null; entry = file.next()) {
+          if (file.position != null && file.position.rowCrc() == lastRead.rowCrc()) {
+            return false;
+          }
+          hasLaterGrant |=
+              entry instanceof FeedEntry.Update update
+                  && update.exchange().getCltt() > readAt.getEpochSecond();
+        }
+      } catch (NoSuchFileException e) {
+        // Only a rewrite creates the backup.
+      }
+    }
+    return !hasLaterGrant;
+  }
+
+  static Path backupPath(Path base) {
     return base.resolveSibling(base.getFileName() + "~");
   }
 
   @Override
   public @Nullable FeedEntry next() throws IOException, GapException {
     pollIfDue();
+    FeedEntry entry = additions.hasNext() ? additions.next() : nextInFiles();
+    if (entry == null && isListenerDue) {
+      Optional<Instant> start = findStart();
+      additions = listener.onEndOfFile(start, start.isPresent() && rotations > 0).iterator();
+      isListenerDue = false;
+      entry = additions.hasNext() ? additions.next() : null;
+    }
+    hasReachedEnd |= entry == null;
+    return entry;
+  }
+
+  // The rewrite has linked the backup, which sets its change time. Java cannot read a birth time.
+  private Optional<Instant> findStart() throws IOException {
+    try {
+      Instant rewritten = DhcpdConfig.changeTime(backupPath(base));
+      boolean isLatest = FileIdentity.find(base).equals(Optional.of(current.identity));
+      return current.isFromStart() && isLatest ? Optional.of(rewritten) : Optional.empty();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private @Nullable FeedEntry nextInFile() throws IOException {
+    boolean wasFromStart = current.isFromStart();
     FeedEntry entry = current.next();
+    isListenerDue |= current.isFromStart() && !wasFromStart;
+    return entry;
+  }
+
+  private @Nullable FeedEntry nextInFiles() throws IOException {
+    FeedEntry entry = nextInFile();
     while (entry == null && next != null) {
       OpenFile finished = current;
+      next.followsFileWithDuid = finished.serverDuids > 0;
       current = next;
       next = null;
       rotations++;
       finished.close();
-      entry = current.next();
+      entry = nextInFile();
     }
     return entry;
   }
@@ -145,7 +233,8 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
 
   @Override
   public boolean hasReadInitialContent() {
-    return rotations > 0 || Math.max(current.offset, current.exhaustedSize) >= sizeAtOpen;
+    return hasReachedEnd
+        && (rotations > 0 || Math.max(current.offset, current.exhaustedSize) >= sizeAtOpen);
   }
 
   @Override
@@ -184,7 +273,7 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
   }
 
   /** Reads one file through an open descriptor, so that renames do not affect it. */
-  private static final class OpenFile {
+  private static final class OpenFile implements Closeable {
     private final FileChannel channel;
     private final FileIdentity identity;
     private final DeclarationConverter converter;
@@ -197,6 +286,8 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     private long exhaustedSize = -1;
     private @Nullable DhcpdTokenizer tokenizer; // null if it must be recreated
     private @Nullable FilePosition position;
+    private int serverDuids; // the number of such declarations
+    private boolean followsFileWithDuid = true; // also if that is unknown
 
     private OpenFile(Path path, FileChannel channel, FileIdentity identity) {
       this.channel = channel;
@@ -208,6 +299,11 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
     static OpenFile open(Path path) throws IOException {
       IdentifiedFile opened = IdentifiedFile.open(path);
       return new OpenFile(path, opened.channel(), opened.identity());
+    }
+
+    /** Returns whether the part read so far shows that dhcpd has written the file at its start. */
+    boolean isFromStart() {
+      return serverDuids > (followsFileWithDuid ? 1 : 0);
     }
 
     boolean resumeFrom(FilePosition from) throws IOException {
@@ -242,6 +338,7 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
         }
         offset = tokenizer.offset();
         line = tokenizer.line();
+        serverDuids += declaration.name().equals("server-duid") ? 1 : 0;
         lastDeclaration =
             new OverwriteDetector.Entry(
                 offset,
@@ -277,7 +374,8 @@ final class DhcpdLeaseTail implements LeaseJournal.Tail {
                       .formatted(changed.line()));
     }
 
-    void close() throws IOException {
+    @Override
+    public void close() throws IOException {
       channel.close();
     }
   }

@@ -12,7 +12,10 @@ import java.util.Set;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a dhcpd lease file into tokens, without comments. Owns the stream. Not thread-safe. */
+/**
+ * Splits a lease file or a configuration file of dhcpd into tokens, without comments. Owns the
+ * stream. Not thread-safe.
+ */
 final class DhcpdTokenizer implements Closeable {
   /**
    * Tokens are truncated to this size. The longest valid one is an IAID with a DUID: 134 bytes, or
@@ -22,7 +25,6 @@ final class DhcpdTokenizer implements Closeable {
 
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int END = -1;
-  private static final int OCTAL_DIGITS_MAX = 3;
 
   private static final String BANNER =
       "# The format of this file is documented in the dhcpd.leases";
@@ -43,6 +45,7 @@ final class DhcpdTokenizer implements Closeable {
   private long markOffset;
   private long line;
   private int lookahead;
+  private boolean allowsMultilineStrings;
 
   DhcpdTokenizer(InputStream in) throws IOException {
     this(in, 0, 1);
@@ -63,6 +66,13 @@ final class DhcpdTokenizer implements Closeable {
         consume();
       }
     }
+  }
+
+  /** Creates a tokenizer for a configuration file, in which a string may span several lines. */
+  static DhcpdTokenizer forConfiguration(InputStream in) throws IOException {
+    DhcpdTokenizer tokenizer = new DhcpdTokenizer(in);
+    tokenizer.allowsMultilineStrings = true;
+    return tokenizer;
   }
 
   // Returns up to this many bytes, starting with the lookahead.
@@ -209,7 +219,7 @@ final class DhcpdTokenizer implements Closeable {
       if (lookahead == END) {
         throw new UnterminatedStringException();
       }
-      if (lookahead == '\n' || lookahead == 0) {
+      if ((lookahead == '\n' && !allowsMultilineStrings) || lookahead == 0) {
         // dhcpd escapes both, so a quotation mark is missing. Do not swallow the next leases.
         return tokenText();
       }
@@ -220,23 +230,31 @@ final class DhcpdTokenizer implements Closeable {
     return tokenText();
   }
 
-  // An escape is up to three octal digits, or else a literal character.
+  // An escape is an octal or hexadecimal number, a control character as in C, or a literal.
   private int readEscape() throws IOException, UnterminatedStringException {
     if (lookahead == END) {
       throw new UnterminatedStringException();
     }
-    if (!isOctal(lookahead)) {
-      return lookahead == 0 ? 0 : consume();
+    if (lookahead == 0 || Character.digit(lookahead, 8) >= 0) {
+      return readNumber(8, 3);
     }
-    int value = 0;
-    for (int digits = 0; digits < OCTAL_DIGITS_MAX && isOctal(lookahead); digits++) {
-      value = value * 8 + consume() - '0';
-    }
-    return value & 0xff;
+    int character = consume();
+    return switch (character) {
+      case 'x' -> readNumber(16, 2);
+      case 'b' -> '\b';
+      case 'n' -> '\n';
+      case 'r' -> '\r';
+      case 't' -> '\t';
+      default -> character;
+    };
   }
 
-  private static boolean isOctal(int character) {
-    return character >= '0' && character <= '7';
+  private int readNumber(int radix, int digitsMax) throws IOException {
+    int value = 0;
+    for (int digits = 0; digits < digitsMax && Character.digit(lookahead, radix) >= 0; digits++) {
+      value = value * radix + Character.digit(consume(), radix);
+    }
+    return value & 0xff;
   }
 
   // dhcpd writes no token this long, so the truncated text is rejected later.

@@ -283,8 +283,8 @@ final class IaDeclarationParser {
         token.text() + " is out of range (expected 0 to " + max + ")");
   }
 
-  // Either a quoted string or colon-separated hexadecimal (lease-id-format hex).
-  private static byte[] parseBytes(Token token) throws MalformedDeclarationException {
+  /** Parses a quoted string, or hexadecimal with colons (lease-id-format hex). */
+  static byte[] parseBytes(Token token) throws MalformedDeclarationException {
     if (token.kind() == Kind.STRING) {
       return token.text().getBytes(StandardCharsets.ISO_8859_1);
     }

@@ -1,7 +1,7 @@
 package bindery.dhcpd;
 
 /**
- * Holds one token of a dhcpd lease file: a word, a quoted string or a symbol.
+ * Holds one token of a file of dhcpd: a word, a quoted string or a symbol.
  *
  * @param text the literal word, or the unescaped bytes of a string with one char per byte
  * @param line the line on which it starts, from 1

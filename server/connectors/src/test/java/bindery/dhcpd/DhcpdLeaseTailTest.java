@@ -77,13 +77,16 @@ final class DhcpdLeaseTailTest {
   }
 
   private DhcpdLeaseTail open() throws IOException {
-    DhcpdLeaseTail tail = DhcpdLeaseTail.open(base, INTERVAL, () -> nanos);
+    DhcpdLeaseTail tail =
+        DhcpdLeaseTail.open(base, INTERVAL, () -> nanos, (start, isRestart) -> List.of());
     opened.add(tail);
     return tail;
   }
 
   private DhcpdLeaseTail resume(FilePosition position) throws Exception {
-    DhcpdLeaseTail tail = DhcpdLeaseTail.resume(base, position, INTERVAL, () -> nanos);
+    DhcpdLeaseTail tail =
+        DhcpdLeaseTail.resume(
+            base, position, INTERVAL, () -> nanos, (start, isRestart) -> List.of());
     opened.add(tail);
     return tail;
   }

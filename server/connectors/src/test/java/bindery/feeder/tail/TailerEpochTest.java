@@ -6,8 +6,10 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
 import bindery.dhcpd.DhcpdLeaseJournal;
+import bindery.dhcpd.FixedHosts;
 import bindery.feeder.FeederEnvironment;
 import bindery.kea.FakeCluster;
 import io.grpc.Status;
@@ -42,7 +44,8 @@ final class TailerEpochTest {
         new LeaseFileTailer(
             new TailerOptions(
                 "one", "dhcpd", file, true, poll, Optional.empty(), Duration.ofSeconds(10)),
-            new DhcpdLeaseJournal(file, poll, System::nanoTime),
+            new DhcpdLeaseJournal(
+                file, new FixedHosts(Optional.empty(), Optional.empty()), poll, Scheduler.system()),
             servers,
             servers,
             line -> {},
