@@ -84,6 +84,7 @@
     <file><source>target/rocksdbjni-${rocksdb.version}.jar</source><outputDirectory>lib</outputDirectory></file>
     <file><source>debian/default</source><outputDirectory>etc/default</outputDirectory><destName>bindery</destName></file>
     <file><source>debian/default-backup</source><outputDirectory>etc/default</outputDirectory><destName>bindery-backup</destName></file>
+    <file><source>debian/default-dhcpd</source><outputDirectory>etc/default</outputDirectory><destName>bindery-dhcpd</destName></file>
     <file><source>debian/default-kea</source><outputDirectory>etc/default</outputDirectory><destName>bindery-kea</destName></file>
     <file><source>debian/routes/bindery-routes</source><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode></file>
     <file><source>debian/routes/bindery-routes.service</source><outputDirectory>systemd</outputDirectory><fileMode>0644</fileMode></file>

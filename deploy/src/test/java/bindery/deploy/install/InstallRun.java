@@ -326,12 +326,13 @@ final class InstallRun {
     relay.purge();
   }
 
-  // Tests the Kea feeder services and the backup timer, before and after an upgrade.
+  // Tests the feeder services and the backup timer, before and after an upgrade.
   private void checkKeaFeeders(BackupHost backups) {
     KeaHost kea = new KeaHost(machines.get("admin"));
     kea.start();
     kea.addLease("3fff:0:a00::");
     await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains("3fff:0:a00::/56"));
+    await().atMost(TIMEOUT).until(() -> query(machines.get("n2")).contains(KeaHost.FIXED_PREFIX));
     kea.checkSystemdServices();
     kea.checkWatchdog();
     SystemdContainer host = machines.get("admin");

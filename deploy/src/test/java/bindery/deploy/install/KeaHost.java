@@ -8,10 +8,12 @@ import java.util.List;
 
 /**
  * Tests Bindery's two Kea feeder services on a machine that runs Debian's Kea. Kea's directories
- * are closed to other users, as in Kea 3.
+ * are closed to other users, as in Kea 3. The service for dhcpd runs beside them, on dhcpd's files.
  */
 final class KeaHost {
-  static final List<String> FEEDERS = List.of("bindery-kea-ha@kea2", "bindery-kea-csv@kea2");
+  static final List<String> FEEDERS =
+      List.of("bindery-kea-ha@kea2", "bindery-kea-csv@kea2", "bindery-dhcpd@dhcp2");
+  static final String FIXED_PREFIX = "3fff:0:c00::/56";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -47,7 +49,7 @@ final class KeaHost {
 
   private static final String FEEDER_SETUP =
       """
-      (cd edge-north && bindery cert client kea-2 --role feeder --source kea2)
+      (cd edge-north && bindery cert client kea-2 --role feeder --source kea2 --source dhcp2)
       for file in ca.crt kea-2.crt kea-2.key; do
         install -m 0640 -g bindery edge-north/bindery-ca/$file /etc/bindery/tls/
       done
@@ -56,6 +58,17 @@ final class KeaHost {
       BINDERY_CA=/etc/bindery/tls/ca.crt
       BINDERY_CERT=/etc/bindery/tls/kea-2.crt
       BINDERY_KEY=/etc/bindery/tls/kea-2.key
+      END
+      grep ^BINDERY_ /etc/default/bindery-kea >> /etc/default/bindery-dhcpd
+      mkdir -p /etc/dhcp /var/lib/dhcp
+      echo 'authoring-byte-order little-endian;' > /var/lib/dhcp/dhcpd6.leases
+      cat > /etc/dhcp/dhcpd6.conf <<END
+      subnet6 2001:db8:a::/64 { }
+      host shop {
+        host-identifier option dhcp6.client-id 00:03:00:01:02:00:5e:20:00:2c;
+        fixed-address6 2001:db8:a::2c;
+        fixed-prefix6 3fff:0:c00::/56;
+      }
       END
       """;
 
@@ -127,11 +140,12 @@ final class KeaHost {
       machine.checkCleanStop(feeder);
 
       // A permanent error must not cause a restart.
-      machine.runChecked("echo BINDERY_TIMEOUT=soon > /etc/default/bindery-kea-kea2");
+      String settings = "/etc/default/" + feeder.replaceFirst("(-ha|-csv)?@", "-");
+      machine.runChecked("echo BINDERY_TIMEOUT=soon > " + settings);
       machine.run("systemctl start " + feeder);
       await().atMost(TIMEOUT).until(() -> property(feeder, "ActiveState").equals("failed"));
       assertThat(property(feeder, "ExecMainStatus")).isEqualTo("2");
-      machine.runChecked("rm /etc/default/bindery-kea-kea2 && systemctl start " + feeder);
+      machine.runChecked("rm " + settings + " && systemctl start " + feeder);
     }
     assertThat(machine.runChecked("stat -c '%a %U' /var/lib/bindery-kea-csv/kea2").strip())
         .isEqualTo("700 bindery");
@@ -200,6 +214,8 @@ final class KeaHost {
     machine.runChecked("dpkg --purge bindery");
     assertThat(machine.run("pgrep -u bindery").exit()).isEqualTo(1);
     machine.runChecked("test ! -e /var/lib/bindery-kea-csv && test ! -e /etc/default/bindery-kea");
-    assertThat(machine.runChecked("find /etc/systemd/system -name '*kea2*'")).isEmpty();
+    machine.runChecked("test ! -e /var/lib/bindery-dhcpd && test ! -e /etc/default/bindery-dhcpd");
+    assertThat(machine.runChecked("find /etc/systemd/system -name '*kea2*' -o -name '*dhcp2*'"))
+        .isEmpty();
   }
 }

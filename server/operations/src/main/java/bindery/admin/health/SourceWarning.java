@@ -44,7 +44,7 @@ public record SourceWarning(
     UNCONFIRMED(
         "unconfirmed",
         Missing.LEASES,
-        "On its host, run systemctl status 'bindery-kea-*' and read its log. If another feeder"
+        "On its host, run systemctl status 'bindery-*@*' and read its log. If another feeder"
             + " has replaced it, run bindery source remove-feeder {source} {feeder}, which removes"
             + " no lease"),
     /** The cluster kept other versions of leases than a resync reported. */
@@ -120,7 +120,7 @@ public record SourceWarning(
     DISCONNECTED(
         "disconnected",
         Missing.LEASES,
-        "On the feeder's host, run systemctl status 'bindery-kea-*', and start the feeder or check"
+        "On the feeder's host, run systemctl status 'bindery-*@*', and start the feeder or check"
             + " its log and its network. Only if the DHCP server is retired, delete all its leases"
             + " with bindery source remove {source}"),
     /** A feeder commits updates long after the server made them. */
