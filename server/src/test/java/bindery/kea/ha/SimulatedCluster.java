@@ -17,6 +17,7 @@ import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.row.BindingRecord;
 import bindery.v1.ItemResult;
+import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -28,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 final class SimulatedCluster implements AutoCloseable {
   static final String SOURCE = "kea";
 
+  /** The lag of the slowest feeder, as the status reports it. */
+  long lagMillis;
+
   private final ApplyFixture store;
   private VirtualScheduler time =
       new VirtualScheduler((ApplyFixture.START + ApplyFixture.NOW) * 1_000);
@@ -38,7 +42,10 @@ final class SimulatedCluster implements AutoCloseable {
   }
 
   StatusResponse status() {
-    return StatusResponse.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED).build();
+    return StatusResponse.newBuilder()
+        .setLevel(BindingStore.LEVEL_SUPPORTED)
+        .addSources(SourceStatus.newBuilder().setName(SOURCE).setLagMillis(lagMillis))
+        .build();
   }
 
   /**

@@ -17,6 +17,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,17 @@ final class SimulatedFeeder implements ClusterFeed {
       checkAlive();
       engine.loop().tick();
       time.schedule(500, this::tick);
+    } catch (InterruptedException e) {
+      assertThat(isKilled).isTrue();
+    }
+  }
+
+  /** Starts reading a lease file. */
+  void follow(Path leaseFile) {
+    try {
+      checkAlive();
+      engine.leaseFile().tick(() -> leaseFile, /* isGuest= */ false);
+      time.schedule(500, () -> follow(leaseFile));
     } catch (InterruptedException e) {
       assertThat(isKilled).isTrue();
     }

@@ -65,6 +65,21 @@ record SimulatedLease(int number, int client, long cltt, int line, State state, 
     return new SimulatedLease(number, client, cltt, line, state, changed);
   }
 
+  /** Returns the line of a lease file. */
+  String toRow() {
+    JsonNode json = toJson();
+    int lifetime = json.path("valid-lft").asInt();
+    return "%s,%s,%s,%s,1,%s,2,1,56,0,0,,,%s,%s,,,0\n"
+        .formatted(
+            json.path("ip-address").asText(),
+            json.path("duid").asText(),
+            lifetime,
+            cltt + lifetime,
+            lifetime,
+            state.code,
+            json.path("user-context").toString().replace(",", "&#x2c"));
+  }
+
   JsonNode toJson() {
     HexFormat hex = HexFormat.of();
     int lifetime = state == State.RELEASED ? 0 : LIFETIME_SECONDS;

@@ -15,6 +15,7 @@ import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeederId;
 import bindery.kea.check.FindingReporter;
 import bindery.kea.check.HaPeerChecks;
+import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.HaCheckFactory;
 import bindery.kea.ha.HaConnector;
@@ -25,6 +26,7 @@ import bindery.kea.ha.options.KeaHaOption;
 import bindery.logging.LogFormat;
 import bindery.model.HostPort;
 import bindery.model.ListenAddress;
+import bindery.model.VisibleText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -59,7 +61,7 @@ import picocli.CommandLine.Option;
       "Each update is acknowledged to Kea once it is queued, or once it is committed (see"
           + " --wait-for-commit). Missed updates are repaired by reconciliation with Kea: at startup, after"
           + " each gap, periodically, and on SIGHUP (systemctl reload). GET /status on the"
-          + " listener shows the last result."
+          + " listener shows the last result. If it can read Kea's lease file, it also finds changes without an update within seconds."
     },
     footer = {
       "",
@@ -181,14 +183,15 @@ public final class FeedKeaHaCommand extends BaseCommand {
       throw new InvalidOptionsException(commandLine(), problems);
     }
     HaCheckFactory.tryCredentials(checks, securityForCheck(listen));
-    return CheckArguments.run(
-        commandLine(),
+    Set<KeaRequirement> accepted = accepted();
+    KeaConfigMonitor monitor =
         check.monitor(
             find(KeaHaOption.CONTROL_SOCKET, Path.class),
             find(KeaHaOption.CONFIGURATION, Path.class),
-            invocation.environment()),
-        checks,
-        accepted());
+            invocation.environment());
+    HaCheckFactory.describeUnreadLeaseFile(monitor.poll(), invocation.environment())
+        .ifPresent(text -> printMessage("Note: " + VisibleText.of(text)));
+    return CheckArguments.run(commandLine(), monitor, checks, accepted);
   }
 
   // The other checks do not need these files, so an unusable one does not stop --check.

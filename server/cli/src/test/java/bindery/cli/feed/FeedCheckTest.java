@@ -90,6 +90,22 @@ final class FeedCheckTest {
   }
 
   @Test
+  void check_withoutALeaseFile_hasANoteAndPasses() throws IOException {
+    String check = "kea-ha --check --accept store-extended-info,ha-hook,lease-commands";
+    assertThat(feed(check).err()).contains("Note: ", "own.csv does not exist", "reconciliation");
+
+    Files.writeString(directory.resolve("own.csv"), "");
+    assertThat(feed(check).err()).doesNotContain("Note: ");
+
+    Files.writeString(
+        config,
+        "{ \"Dhcp6\": { \"cache-max-age\": 0, \"lease-database\": { \"type\": \"mysql\" } } }");
+    CommandRun run = feed(check);
+    assertThat(run.exit()).isZero();
+    assertThat(run.err()).contains("Note: ", "Kea stores its leases in mysql");
+  }
+
+  @Test
   void accept_takesOnlyKnownNames() {
     assertThat(feed("kea-csv --check --accept store-extended-info").exit()).isZero();
     assertThat(feed("kea-ha --check --accept store-extended-info,ha-hook,lease-commands").exit())

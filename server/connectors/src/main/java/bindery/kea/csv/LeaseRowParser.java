@@ -93,7 +93,7 @@ final class LeaseRowParser {
         : null;
   }
 
-  private KeaLease toLease() throws MalformedLeaseException {
+  KeaLease toLease() throws MalformedLeaseException {
     byte[] hostname = KeaCsvEscapes.unescape(cells.text("hostname"));
     return new KeaLease(
         key(cells),

@@ -51,7 +51,7 @@ public record KeaLease(
     RelaySupplier relays) {
   public static final int STATE_HELD = 0;
   static final int STATE_DECLINED = 1;
-  static final int STATE_EXPIRED = 2;
+  public static final int STATE_EXPIRED = 2;
   static final int STATE_RELEASED = 3;
   public static final int STATE_REGISTERED = 4;
 

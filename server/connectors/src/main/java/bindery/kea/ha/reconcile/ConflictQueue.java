@@ -29,17 +29,29 @@ public final class ConflictQueue {
   // After this, the second of the conflicting updates is over, and Kea's state of it is final.
   private static final Duration FIRST_DELAY = Duration.ofSeconds(1);
 
-  /** A conflict, and whether the update that caused it has had time to reach both servers. */
+  /**
+   * Holds one conflict.
+   *
+   * @param hasPropagated whether the update that caused it has had time to reach both servers
+   * @param onNewerGrant runs if Kea has a later grant than the cluster
+   */
   record Entry(
-      LeaseKey key, Conflict conflict, long reportedNanos, long dueNanos, boolean hasPropagated) {}
+      LeaseKey key,
+      Conflict conflict,
+      long reportedNanos,
+      long dueNanos,
+      boolean hasPropagated,
+      Runnable onNewerGrant) {}
 
   private final int capacity;
   private final HaContext context;
 
   // Each map has one delay, so its order of insertion is the order in which entries become due.
-  @GuardedBy("this") private final Map<LeaseKey, Entry> fresh = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<LeaseKey, Entry> fresh = new LinkedHashMap<>();
 
-  @GuardedBy("this") private final Map<LeaseKey, Entry> postponed = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<LeaseKey, Entry> postponed = new LinkedHashMap<>();
 
   public ConflictQueue(int capacity, HaContext context) {
     this.capacity = capacity;
@@ -47,9 +59,13 @@ public final class ConflictQueue {
   }
 
   /** Adds the conflict of one of Kea's updates, which cannot wait for room. */
-  public synchronized void offer(Conflict conflict) {
+  public void offer(Conflict conflict) {
+    offer(conflict, () -> {});
+  }
+
+  synchronized void offer(Conflict conflict, Runnable onNewerGrant) {
     if (size() < capacity) {
-      add(conflict);
+      add(conflict, onNewerGrant);
     } else {
       context
           .gaps()
@@ -61,14 +77,18 @@ public final class ConflictQueue {
    * Adds a conflict even beyond the capacity. The caller must stop sending while the queue {@link
    * #isHalfFull}, so that only its items in flight can exceed it.
    */
-  synchronized void add(Conflict conflict) {
+  void add(Conflict conflict) {
+    add(conflict, () -> {});
+  }
+
+  private synchronized void add(Conflict conflict, Runnable onNewerGrant) {
     LeaseKey key = keyOf(conflict.getKind(), conflict.getAddress(), conflict.getPrefixLength());
     Entry waiting = postponed.getOrDefault(key, fresh.get(key));
     if (waiting == null || !waiting.conflict().equals(conflict)) {
       postponed.remove(key);
       fresh.remove(key);
-      fresh.put(
-          key, new Entry(key, conflict, context.scheduler().nanoTime(), after(FIRST_DELAY), false));
+      long now = context.scheduler().nanoTime();
+      fresh.put(key, new Entry(key, conflict, now, after(FIRST_DELAY), false, onNewerGrant));
     }
   }
 
@@ -89,7 +109,8 @@ public final class ConflictQueue {
               entry.conflict(),
               entry.reportedNanos(),
               after(PROPAGATION_DELAY),
-              true));
+              true,
+              entry.onNewerGrant()));
     }
   }
 

@@ -158,6 +158,9 @@ public final class LeaseCorrector {
       if (!isExpired && state.isPresent()) {
         send(entry, grantOf(state.get(), stored), isOlder, generation);
       }
+      if (held.cltt() > stored.getCltt()) {
+        entry.onNewerGrant().run();
+      }
     } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
       Duration waited = Duration.ofNanos(context.scheduler().nanoTime() - entry.reportedNanos());
       if (found.hasRestartedWithin(waited)) {
