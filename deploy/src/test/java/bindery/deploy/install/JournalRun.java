@@ -37,6 +37,7 @@ final class JournalRun {
     node.runChecked(
         """
         dpkg -i bindery.deb
+        bindery node --init --config /etc/bindery/bindery.yaml
         printf '[Journal]\\nRateLimitIntervalSec=1h\\nRateLimitBurst=%d\\n' >/etc/systemd/journald.conf
         systemctl restart systemd-journald
         """
