@@ -294,6 +294,7 @@ final class KeaTailerTest extends TailerTestBase {
         new RunningTailer(Optional.empty(), Optional.of(configuration)).awaitCaughtUp();
 
     assertThat(cluster.activeLeases()).containsExactly(2);
+    await().until(() -> statusLines.stream().anyMatch(line -> line.startsWith("resynced, except")));
     assertThat(running.findings())
         .singleElement()
         .satisfies(

@@ -418,11 +418,10 @@ final class TailerSession {
     resyncDelay = Duration.ZERO;
     enter(Phase.TAILING);
     boolean hasNewFailure = failedRows.endResync(isComplete);
-    if (isComplete || !options.isAuthoritative() || !hasNewFailure) {
-      reporter.accept(
-          (isComplete ? "resynced: " : "resynced, except for rows that also failed before: ")
-              + tracker.counts().summary());
-    } else {
+    reporter.accept(
+        (isComplete ? "resynced: " : "resynced, except for rows that could not be fed: ")
+            + tracker.counts().summary());
+    if (!isComplete && options.isAuthoritative() && hasNewFailure) {
       LOG.warn(
           "event=resync_incomplete some rows were malformed or rejected, so the resync"
               + " removes no leases; it will be retried after the DHCP server's next lease"

@@ -150,7 +150,7 @@ final class LeaseFileMoveTest {
     assertThat(names(checker(true))).isEqualTo(fails ? List.of("lease-file") : List.of());
   }
 
-  /** Installs a systemctl that prints what systemd 257 prints for two services. */
+  /** Installs a systemctl that prints the properties of two services. */
   private void setServiceEnvironment(String assignments) throws IOException {
     environment.remove("KEA_DHCP_DATA_DIR");
     String service =
