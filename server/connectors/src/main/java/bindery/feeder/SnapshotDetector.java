@@ -23,13 +23,14 @@ import org.slf4j.LoggerFactory;
  * Detects that the feeder's disk has returned to a snapshot or a backup. All other state of the
  * feeder returns with it, so only the cluster can show that.
  *
- * <p>A running feeder keeps its last session and the current time in a file, as in {@code 4711
- * 1800000000}. The disk has gone back if the cluster has confirmations from well after that time,
- * and its last session was of a feeder with this file. A feeder on another host, or of version
- * 1.0.0, also confirms history without writing the file, so its sessions are no evidence.
+ * <p>A running feeder keeps three numbers in a file: its last session, the host's time, and the
+ * time that it may have confirmed, as in {@code 4711 1800000005 1800000000}. The disk has gone back
+ * if the cluster has confirmations from well after both times, and its last session was of a feeder
+ * with this file. A feeder on another host, or of version 1.0.0, also confirms history without
+ * writing the file, so its sessions are no evidence.
  *
- * <p>The time advances also while the cluster is down, because the feeder confirms the whole outage
- * at once when it ends. Times are seconds since 1970. Thread-safe.
+ * <p>The times advance also while the cluster is down, because the feeder confirms the whole outage
+ * at once when it ends. They are seconds since 1970. Thread-safe.
  */
 final class SnapshotDetector {
   static final Duration SAVE_INTERVAL = Duration.ofSeconds(10);
@@ -37,8 +38,10 @@ final class SnapshotDetector {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotDetector.class);
   // Allows for a slow disk, and for a crash just before a save.
   private static final long BEHIND_SECONDS_MAX = 60;
+  // A snapshot lacks the rows that the server's host had not yet written to its disk.
+  private static final long UNSYNCED_SECONDS_MAX = 120;
   private static final int FILE_BYTES_MAX = 64;
-  private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,18})\n");
+  private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})\n");
 
   private final Path file;
   private final LongPredicate isOwnInstance;
@@ -69,7 +72,7 @@ final class SnapshotDetector {
   }
 
   /**
-   * Returns by how much the disk has gone back; empty if there is no evidence for that.
+   * Returns by how much the disk has gone back; empty if there is no evidence, or no lost grant.
    *
    * @param previous the cluster's state before the first session of this run
    */
@@ -79,11 +82,18 @@ final class SnapshotDetector {
     if (!saved.matches() || !Files.isWritable(file.resolveSibling("."))) {
       return Optional.empty();
     }
+    boolean isSameSession = previous.getSession() == Long.parseLong(saved.group(1));
+    long hostTime = Long.parseLong(saved.group(2));
+    // A hold makes history unknown from the last grant, which can be days ago on a quiet server.
+    if (isSameSession
+        && previous.hasGrants()
+        && previous.getGrants().getNewestCltt() < hostTime - UNSYNCED_SECONDS_MAX) {
+      return Optional.empty();
+    }
     // The session may have changed since the snapshot, and a restarted node forgets the instance.
-    boolean isOwn =
-        previous.getSession() == Long.parseLong(saved.group(1))
-            || isOwnInstance.test(previous.getInstance());
-    long behind = previous.getConfirmedUntil() - Long.parseLong(saved.group(2));
+    boolean isOwn = isSameSession || isOwnInstance.test(previous.getInstance());
+    // The host's clock may have been behind the cluster's, or the confirmations may have lagged.
+    long behind = previous.getConfirmedUntil() - Math.max(hostTime, Long.parseLong(saved.group(3)));
     return isOwn && behind > BEHIND_SECONDS_MAX
         ? Optional.of(Duration.ofSeconds(behind))
         : Optional.empty();
@@ -111,15 +121,15 @@ final class SnapshotDetector {
     }
   }
 
-  // The host's clock may be behind the cluster's, and the confirmations may lag. The later of the
-  // two times avoids a false alarm in either case.
   private synchronized Optional<String> format() {
     long elapsed = TimeUnit.NANOSECONDS.toSeconds(scheduler.nanoTime() - confirmedNanos);
-    long now = Math.max(scheduler.instant().getEpochSecond(), confirmedUntil + elapsed);
-    return session == 0 ? Optional.empty() : Optional.of(session + " " + now + "\n");
+    long hostTime = scheduler.instant().getEpochSecond();
+    return session == 0
+        ? Optional.empty()
+        : Optional.of(session + " " + hostTime + " " + (confirmedUntil + elapsed) + "\n");
   }
 
-  /** Stores the session and the time. Blocks on the write. */
+  /** Stores the session and the times. Blocks on the write. */
   void save() {
     synchronized (fileLock) {
       try {

@@ -87,6 +87,21 @@ final class SnapshotDetectorTest {
     assertThat(restart(SESSION, OWN_INSTANCE, START + 3_605)).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"7, -3600, false", "7, -30, true", "7, 100, true", "9, -3600, true"})
+  void snapshot_needsNoHold_ifItsSessionHasSentNoGrantSince(
+      long session, long lastGrant, boolean needsHold) {
+    var unused = run(START);
+    CheckFeederResponse.Builder previous =
+        CheckFeederResponse.newBuilder()
+            .setSession(session)
+            .setInstance(OWN_INSTANCE)
+            .setConfirmedUntil(START + 300);
+    previous.getGrantsBuilder().setCount(1).setNewestCltt(START + lastGrant);
+
+    assertThat(newDetector().findLostTime(previous.build()).isPresent()).isEqualTo(needsHold);
+  }
+
   @Test
   void crashJustAfterConfirmationsHaveCaughtUp_isNoSnapshot() {
     var unused = run(START - 3_600);
@@ -114,7 +129,7 @@ final class SnapshotDetectorTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"", "7 18", "7 x\n", "\0\0\0\0"})
+  @ValueSource(strings = {"", "7 18 18", "7 x 18\n", "\0\0\0\0"})
   void damagedFile_isNoEvidence(String content) throws IOException {
     Files.writeString(file(), content);
 
