@@ -265,7 +265,7 @@ groups:
         annotations:
           summary: "answers may lack data of source {{ $labels.source }}; bindery status names the cause"
           runbook: docs/monitor.md#binderysourceincomplete
-      # A source has the warning `clock` or `certificate`.
+      # A source has the warning `clock` or `certificate`, or fails the check `update-path`.
       - alert: BinderySourceWarning
         # sweep-held has its own alert. duplicate-feeder without a risk for routes is an idle spare, which needs none.
         expr: max by (job, source, warning) (label_replace(bindery_problem{source!="", can_cost_routes="false", problem!~"sweep-held|duplicate-feeder"}, "warning", "$1", "problem", "(.+)"))

@@ -2,6 +2,9 @@ package bindery.model;
 
 /** Defines constants that clients and servers of the gRPC API share. */
 public final class NodeApi {
+  /** Names the only failed check that cannot cost routes, because its leases arrive another way. */
+  public static final String UPDATE_PATH_CHECK = "update-path";
+
   /** The default API port. */
   public static final int PORT = 5_470;
 

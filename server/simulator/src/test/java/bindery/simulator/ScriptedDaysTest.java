@@ -75,7 +75,18 @@ final class ScriptedDaysTest {
     Scores scores = play("kea-ha", "30 clock A 60 99999; 120 lose-updates A 120; 150 arrive 30");
 
     assertThat(text()).contains("(clock)").doesNotContain("The warning clock ends");
-    assertThat(scores.faults()).contains(Score.UNFED_SILENT);
+    // The route is missing until the feeder has found the lease in Kea's file.
+    assertThat(scores.minutes(Score.UNFED_SILENT)).isPositive();
+    assertThat(scores.minutes(Score.UNFED_WARNED)).isZero();
+    assertThat(scores.minutes(Score.NEEDLESS_WARNING)).isZero();
+  }
+
+  @Test
+  void rejectedUpdates_arriveThroughTheLeaseFile_withAWarningThatCannotCostRoutes() {
+    Scores scores = play("kea-ha", "120 lose-updates A 600; 150 arrive 30");
+
+    assertThat(text()).contains("fails the check update-path", "The warning server-check ends");
+    assertThat(scores.faults()).as(text()).isSubsetOf(Score.UNKNOWN);
     assertThat(scores.minutes(Score.NEEDLESS_WARNING)).isZero();
   }
 

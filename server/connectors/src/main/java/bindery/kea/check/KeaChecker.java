@@ -37,7 +37,7 @@ public final class KeaChecker {
   private Optional<KeaConfig> lastConfig = Optional.empty();
   private String lastActivity = "";
   private volatile boolean isLeaseFileConfirmed;
-  private volatile Supplier<Map<KeaRequirement, String>> linkProblems = Map::of;
+  private volatile Supplier<Map<KeaRequirement, String>> otherProblems = Map::of;
 
   /**
    * Creates the checker of a running feeder.
@@ -66,9 +66,9 @@ public final class KeaChecker {
     return toFindings(findProblems(state, feeder), accepted);
   }
 
-  /** Also reports {@code KeaLinkSync.problems} from now on. Thread-safe. */
-  public void reportLinkProblems(Supplier<Map<KeaRequirement, String>> problems) {
-    linkProblems = problems;
+  /** Also reports these problems, such as those of the links, from now on. Thread-safe. */
+  public void includeProblems(Supplier<Map<KeaRequirement, String>> problems) {
+    otherProblems = problems;
   }
 
   /** Returns the findings that the operator has not accepted. May block for Kea's responses. */
@@ -87,7 +87,7 @@ public final class KeaChecker {
           KeaRequirement.MISSED_GRANTS,
           "Kea's statistics show new leases, but no update has reached the feeder");
     }
-    problems.putAll(linkProblems.get());
+    problems.putAll(otherProblems.get());
     isLeaseFileConfirmed =
         state.serverFailure().isEmpty()
             && state.config().filter(KeaConfig::isFromServer).isPresent()

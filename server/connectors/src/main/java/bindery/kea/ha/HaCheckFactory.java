@@ -53,7 +53,7 @@ public final class HaCheckFactory {
             options.accepted(),
             Optional.of(options.stateDirectory().resolve("checks")),
             connector.scheduler()::nanoTime);
-    checker.reportLinkProblems(connector::problems);
+    checker.includeProblems(connector::problems);
     FindingReporter reporter =
         new FindingReporter(
             checker, servers, options.source(), options.feeder(), connector.scheduler());

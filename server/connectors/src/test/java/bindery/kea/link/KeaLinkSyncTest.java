@@ -424,7 +424,7 @@ final class KeaLinkSyncTest {
             Set.of(),
             Optional.empty(),
             () -> nanos);
-    checker.reportLinkProblems(linkSync::problems);
+    checker.includeProblems(linkSync::problems);
     write(1, "2001:db8:1::/64");
     assertThat(linkSync.poll()).isTrue();
     assertThat(checker.check()).extracting(Finding::getName).doesNotContain("removed-subnets");

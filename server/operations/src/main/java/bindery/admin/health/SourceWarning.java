@@ -2,6 +2,7 @@ package bindery.admin.health;
 
 import bindery.base.HeldSweepAdvice;
 import bindery.log.v1.FeederFinding;
+import bindery.model.NodeApi;
 import bindery.v1.Problem;
 import java.util.List;
 
@@ -248,7 +249,7 @@ public record SourceWarning(
         summary,
         summary + ": " + finding.getMessage(),
         Kind.SERVER_CHECK.remedy,
-        Kind.SERVER_CHECK.missing != Missing.NOTHING,
+        finding.getHidesLeases() || !finding.getName().equals(NodeApi.UPDATE_PATH_CHECK),
         finding.getHidesLeases());
   }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaseFileMonitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseFileMonitor.class);
-  private static final Duration INTERVAL = Duration.ofMillis(500);
+  private static final Duration INTERVAL = Duration.ofMillis(200);
   private static final Duration LOCATE_INTERVAL = Duration.ofSeconds(5);
 
   /** Finds the file that Kea writes. */

@@ -36,7 +36,8 @@ public final class RowComparer {
 
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  // Limits what a standby's feeder adds to the cluster's load: 50 rows a second.
+  // Limits what a standby's feeder adds to the cluster's load: 50 rows a second, in two batches.
+  private static final Duration BATCH_INTERVAL = Duration.ofMillis(500);
   private static final Duration TIME_PER_ROW = Duration.ofMillis(20);
   private static final int BATCH_MAX = 250;
 
@@ -101,6 +102,9 @@ public final class RowComparer {
   void run() throws InterruptedException {
     openGapIfDue();
     long now = context.scheduler().nanoTime();
+    if (now - lastRunNanos < BATCH_INTERVAL.toNanos()) {
+      return;
+    }
     long limit = Math.min(BATCH_MAX, (now - lastRunNanos) / TIME_PER_ROW.toNanos());
     lastRunNanos = now;
     if (!inFlight.isDone() || !rows.hasDue() || isBehind()) {
