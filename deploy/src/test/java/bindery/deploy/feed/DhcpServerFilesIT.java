@@ -455,7 +455,11 @@ final class DhcpServerFilesIT {
         .contains("empty.leases: the file is empty");
     assertThat(leases("link 2001:db8:8::1")).hasSize(2);
 
-    run(0, feed + write("fresh.leases", DHCPD_HEADER));
+    Path fresh = write("fresh.leases", DHCPD_HEADER);
+    assertThat(run(0, feed + fresh).err()).contains("on hold");
+    assertThat(leases("link 2001:db8:8::1")).hasSize(2);
+
+    run(0, "source accept-sweep eight");
     await()
         .atMost(TIMEOUT)
         .until(() -> run("query link 2001:db8:8::1").exitCode() == EXIT_NOTHING_FOUND);

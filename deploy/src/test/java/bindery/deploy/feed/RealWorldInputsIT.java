@@ -293,7 +293,7 @@ final class RealWorldInputsIT {
   void subnets_renumbered_keepLeasesOnCorrectLinks() throws Exception {
     for (String state : List.of("before", "after")) {
       for (String words :
-          List.of("link import-kea " + state + ".json", "feed kea-csv " + state + ".csv")) {
+          List.of("link import-kea " + state + ".json", "feed kea-csv " + state + ".csv --yes")) {
         String[] word = words.split(" ");
         word[2] = INPUTS.resolve("renumbered").resolve(word[2]).toString();
         CommandResult result = command(word);

@@ -60,7 +60,9 @@ final class KeaCsvRun {
       feeder.requireAlive();
       int exitCode = feeder.stop();
       CommandResult imported =
-          testbed.cluster().run("feed", "kea-csv", kea.leaseFile().toString(), "--source", "kea1");
+          testbed
+              .cluster()
+              .run("feed", "kea-csv", kea.leaseFile().toString(), "--source", "kea1", "--yes");
       assertThat(imported.exitCode()).as(imported.err()).isZero();
       judge.awaitNodesMatchKea();
       System.out.println(

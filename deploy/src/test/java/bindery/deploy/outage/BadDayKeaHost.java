@@ -138,7 +138,8 @@ final class BadDayKeaHost {
   /** Imports Kea's current lease file into the feeders' source, as an operator would. */
   void importLeaseFile() {
     RestartableProcess command =
-        testbed.addFeeder("import", List.of("kea-csv", leaseFile().toString(), "--source", SOURCE));
+        testbed.addFeeder(
+            "import", List.of("kea-csv", leaseFile().toString(), "--source", SOURCE, "--yes"));
     kea.moveToHost(command);
     command.setEnvironment(clock.environment());
     command.start();
