@@ -20,11 +20,13 @@ import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FindingSender;
 import bindery.feeder.SourceWatcher;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.KeaTailerFactory;
 import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.config.KeaRequirement;
 import bindery.kea.csv.KeaCsvRows;
 import bindery.model.HostPort;
 import bindery.tls.CapturedLog;
@@ -544,6 +546,23 @@ final class RunningFeederTest {
     Files.createFile(directory.resolve("kea-dhcp6-serverid"));
     assertThat(importInScript(leaseFile("own", 3)).exit()).isZero();
     awaitLeasesOnLink(3);
+  }
+
+  @Test
+  void note_isShownByHealth_butIsNoProblemOfTheSource() throws Exception {
+    assertThat(importInScript(leaseFile("leases", 0)).exit()).isZero();
+    FindingSender sender = new FindingSender(servers, source, "kea-csv-once", System::nanoTime);
+
+    sender.update(List.of(KeaRequirement.BINDING_VARIABLES.violatedBy("no variables")));
+
+    assertThat(answer("", "health").err())
+        .containsPattern("Note: .*server-note: source " + source + ", check binding-variables");
+    assertThat(status().getWarningsList()).isEmpty();
+    // An alert would fire for a series with a source.
+    assertThat(node.get("/metrics")).contains("problem=\"server-note\",source=\"\"");
+
+    sender.update(List.of());
+    assertThat(answer("", "health").err()).doesNotContain("source " + source + ", check");
   }
 
   private CommandRun importInScript(Path file, String... options) {

@@ -48,7 +48,8 @@ final class KeaGuide {
   /** Runs the blocks for these two machines in order, and checks their output. */
   void follow(Path page) throws IOException {
     kea.runChecked(KEA_SETUP);
-    Iterator<String> settings = DocCommands.jsonBlocks(page).iterator();
+    Iterator<String> settings =
+        DocCommands.keaSettings(page, kea.runChecked("kea-dhcp6 -v")).iterator();
     for (DocCommands.Step step : DocCommands.read(page)) {
       SystemdContainer machine = targets.get(step.target());
       if (machine == null) {

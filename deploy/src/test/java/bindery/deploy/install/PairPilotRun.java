@@ -84,7 +84,9 @@ final class PairPilotRun {
     for (DocCommands.Step step : DocCommands.read(page)) {
       String commands = step.commands();
       if (KeaAppArmor.testsConfig(commands)) {
-        configurePair(DocCommands.jsonBlocks(page).get(0), commands.replace(CHECK, ""));
+        configurePair(
+            DocCommands.keaSettings(page, primary.runChecked("kea-dhcp6 -v")).get(0),
+            commands.replace(CHECK, ""));
         router.grantPrefix(1, PRIMARY);
         continue;
       } else if (commands.contains("lease history")) {

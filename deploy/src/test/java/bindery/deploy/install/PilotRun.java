@@ -61,7 +61,8 @@ final class PilotRun {
     for (DocCommands.Step step : DocCommands.read(page)) {
       String commands = step.commands();
       if (KeaAppArmor.testsConfig(commands)) {
-        KeaGuide.addToKeaConfig(kea, DocCommands.jsonBlocks(page).get(0));
+        KeaGuide.addToKeaConfig(
+            kea, DocCommands.keaSettings(page, kea.runChecked("kea-dhcp6 -v")).get(0));
       } else if (commands.contains("systemctl start bindery")) {
         router.grantPrefix(2, KEA);
       } else if (commands.contains("grep " + PilotRouter.ADDRESS)) {

@@ -11,6 +11,7 @@ import bindery.deploy.testbed.kea.KeaVersion;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
 import bindery.deploy.testbed.load.LoadNetwork;
 import bindery.deploy.testbed.process.RestartableProcess;
+import bindery.deploy.testbed.process.SystemCommands;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -39,7 +40,8 @@ final class KeaDocRun {
             .toList();
     // The page must supply all that Bindery needs.
     KeaConfig config = LoadNetwork.keaConfig(KeaVersion.INSTALLED, 0).remove("store-extended-info");
-    testbed.start(config.setAll(DocCommands.jsonBlocks(document).get(1)));
+    String version = SystemCommands.output(List.of("/usr/sbin/kea-dhcp6", "-v"));
+    testbed.start(config.setAll(DocCommands.keaSettings(document, version).get(1)));
     KeaLeaseJudge judge = new KeaLeaseJudge(testbed);
     RestartableProcess feeder = testbed.startProcess("page", shell(commands.get(0)));
     try (WarningMonitor monitor = WarningMonitor.start(testbed, FEEDER_HTTP);

@@ -52,26 +52,21 @@ final class KeaVariablesRun {
   }
 
   static void run(Testbed testbed, Path document) throws Exception {
-    String hook =
-        DocCommands.jsonBlocks(document).stream()
-            .filter(block -> block.contains("binding-variables"))
-            .findFirst()
-            .orElseThrow();
-    KeaServer kea = testbed.addKea(config(hook));
+    KeaServer kea = testbed.addKea(config(DocCommands.keaSettings(document, "3.0").get(0)));
     kea.start();
     FedNode csv = new FedNode(testbed, "kea-csv");
     FedNode ha = new FedNode(testbed, "kea-ha");
     await().atMost(TIMEOUT).until(() -> csv.resyncs() > 0 && ha.resyncs() > 0);
     KeaVariablesRun run = new KeaVariablesRun(List.of(csv, ha));
     run.moveByRequest();
-    kea.reload(config("{ \"library\": \"libdhcp_lease_cmds.so\" }"));
+    kea.reload(config("\"hooks-libraries\": [ { \"library\": \"libdhcp_lease_cmds.so\" } ]"));
     run.moveByRenewal();
   }
 
-  private static KeaConfig config(String leaseCommandsHook) throws IOException {
+  private static KeaConfig config(String settings) throws IOException {
     return new KeaConfig(KeaVersion.SID)
         .withoutLeaseCache()
-        .setAll("\"hooks-libraries\": [" + leaseCommandsHook + "]")
+        .setAll(settings)
         .haHookToFeeder()
         .subnets(new KeaSubnet(1, "2001:db8:1::/64").prefixes("3fff:1::/40", 56));
   }

@@ -86,7 +86,9 @@ final class SoakRun {
         .set("store.scrub-interval", "10m");
     testbed.start(keaConfig());
     testbed.bindery("settings", "set", "--retain-history", "5m");
-    RestartableProcess feeder = testbed.startFeeder("kea-ha", "--http", SoakWarnings.FEEDER_HTTP);
+    RestartableProcess feeder =
+        testbed.startFeeder(
+            "kea-ha", "--accept=binding-variables", "--http", SoakWarnings.FEEDER_HTTP);
     feeder.awaitLog("event=kea_reconciled");
     List<String> servers = testbed.nodes().stream().map(Node::leasequeryAddress).toList();
     Router router = new Router(testbed, "relay", servers);

@@ -71,6 +71,18 @@ public final class DocCommands {
         .toList();
   }
 
+  /**
+   * Returns the lines for {@code Dhcp6} of each setup on a page, in order.
+   *
+   * @param keaVersion the output of {@code kea-dhcp6 -v}
+   */
+  public static List<String> keaSettings(Path document, String keaVersion) throws IOException {
+    boolean isKea2 = keaVersion.startsWith("2.");
+    return jsonBlocks(document).stream()
+        .filter(block -> block.contains("binding-variables") != isKea2)
+        .toList();
+  }
+
   /** Reads the blocks of a document in order, and fails if one does not specify where it runs. */
   public static List<Step> read(Path document) throws IOException {
     List<Step> steps = new ArrayList<>();

@@ -26,5 +26,8 @@ public final class NodeApi {
    */
   public static final String SERVER_WENT_BACK = "the DHCP server has gone back";
 
+  /** Begins the name of a finding that nodes show as a note, without a warning or an alert. */
+  public static final String NOTE_PREFIX = "note.";
+
   private NodeApi() {}
 }

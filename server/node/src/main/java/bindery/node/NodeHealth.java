@@ -10,6 +10,7 @@ import bindery.admin.health.ProblemMonitor;
 import bindery.admin.health.Readiness;
 import bindery.admin.health.ReplicaHealthChecks;
 import bindery.admin.health.RequestorDiagnostics;
+import bindery.admin.health.ServerNotes;
 import bindery.leasequery.LeasequeryServer;
 import bindery.logging.ProcessLog;
 import bindery.node.config.ConfigReloader;
@@ -145,9 +146,11 @@ final class NodeHealth implements Readiness {
     ProblemMonitor monitor = Objects.requireNonNull(problems, "the node is serving");
     ReplicaStatus status = running.status();
     try (StoreView view = running.store().view()) {
-      return Stream.of(
-          ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
-          ReplicaHealthChecks.clock(status, view));
+      return Stream.concat(
+          Stream.of(
+              ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
+              ReplicaHealthChecks.clock(status, view)),
+          ServerNotes.check(view.sources()).stream());
     }
   }
 

@@ -87,9 +87,20 @@ public final class KeaConfig {
     return this;
   }
 
-  /** Sets global parameters from JSON without the outer braces, as the manual shows them. */
+  /**
+   * Sets global parameters from JSON without the outer braces, as the manual shows them. As it
+   * says, their hooks come first, and replace the entry of {@code lease_cmds}.
+   */
   public KeaConfig setAll(String members) throws IOException {
-    dhcp6.setAll((ObjectNode) MAPPER.readTree("{" + members + "}"));
+    ObjectNode added = (ObjectNode) MAPPER.readTree("{" + members + "}");
+    if (added.get("hooks-libraries") instanceof ArrayNode hooks) {
+      for (JsonNode hook : dhcp6.path("hooks-libraries")) {
+        if (!hook.get("library").asText().contains("lease_cmds")) {
+          hooks.add(hook);
+        }
+      }
+    }
+    dhcp6.setAll(added);
     return this;
   }
 

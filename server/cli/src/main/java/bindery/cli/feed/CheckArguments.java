@@ -92,16 +92,16 @@ final class CheckArguments {
     PrintWriter out = command.getOut();
     for (Finding finding : findings) {
       String[] sentences = finding.getMessage().split("\\. (?=[A-Z])", -1);
-      out.println(finding.getName() + ": " + sentences[0]);
+      String level = KeaRequirement.isNote(finding) ? "Note: " : "";
+      out.println(level + KeaRequirement.labelOf(finding) + ": " + sentences[0]);
       Arrays.stream(sentences).skip(1).forEach(sentence -> out.println("    " + sentence));
     }
+    long failed = findings.stream().filter(finding -> !KeaRequirement.isNote(finding)).count();
     out.println(
-        findings.isEmpty()
+        failed == 0
             ? "Kea passes all checks" + (accepted.isEmpty() ? "" : " that are not accepted")
-            : "Kea fails "
-                + Plural.of(findings.size(), "check")
-                + "; to ignore one, add --accept NAME");
+            : "Kea fails " + Plural.of(failed, "check") + "; to ignore one, add --accept NAME");
     out.flush();
-    return (findings.isEmpty() ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+    return (failed == 0 ? ExitCode.OK : ExitCode.UNHEALTHY).number();
   }
 }

@@ -28,7 +28,13 @@ final class FeedCheckTest {
 
   private CommandRun feed(String arguments) {
     return CommandRun.with(
-        Map.of("BINDERY_KEA_CONFIG", config.toString(), "KEA_DHCP_DATA_DIR", directory.toString()),
+        Map.of(
+            "BINDERY_KEA_CONFIG",
+            config.toString(),
+            "KEA_DHCP_DATA_DIR",
+            directory.toString(),
+            "PATH",
+            directory.toString()),
         "",
         ("feed " + arguments).split(" ", -1));
   }
@@ -44,6 +50,19 @@ final class FeedCheckTest {
     assertThat(run.err()).contains("Checked the file " + config + ", not the running server");
     assertThat(feed("kea-csv other.csv --check").out())
         .contains("own.csv, but the feeder reads other.csv");
+  }
+
+  @Test
+  void check_kea3WithoutVariables_printsANoteAndPasses() throws IOException {
+    Path kea = Files.writeString(directory.resolve("kea-dhcp6"), "#!/bin/sh\necho 3.0.4\n");
+    assertThat(kea.toFile().setExecutable(true)).isTrue();
+
+    CommandRun run = feed("kea-csv --check --accept store-extended-info");
+
+    assertThat(run.exit()).isZero();
+    assertThat(run.out()).startsWith("Note: binding-variables: ").contains("Kea passes all checks");
+    assertThat(feed("kea-csv --check").out()).contains("Note: ", "fails 1 check;");
+    assertThat(feed("kea-csv --check --accept binding-variables").out()).doesNotContain("Note: ");
   }
 
   @Test

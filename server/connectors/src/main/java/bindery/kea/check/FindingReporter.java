@@ -6,6 +6,7 @@ import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.FindingSender;
+import bindery.kea.config.KeaRequirement;
 import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
@@ -76,13 +77,21 @@ public final class FindingReporter implements AutoCloseable {
 
   private void logChanges(List<Finding> next) {
     for (Finding finding : next) {
-      if (!findings.contains(finding)) {
+      if (findings.contains(finding)) {
+        continue;
+      }
+      if (KeaRequirement.isNote(finding)) {
+        LOG.info(
+            "event=kea_note check={} {}", KeaRequirement.labelOf(finding), finding.getMessage());
+      } else {
         LOG.warn("event=kea_check_failed check={} {}", finding.getName(), finding.getMessage());
       }
     }
     for (Finding finding : findings) {
       if (next.stream().noneMatch(other -> other.getName().equals(finding.getName()))) {
-        LOG.info("event=kea_check_passed check={} Kea passes this check again", finding.getName());
+        LOG.info(
+            "event=kea_check_passed check={} Kea passes this check again",
+            KeaRequirement.labelOf(finding));
       }
     }
   }

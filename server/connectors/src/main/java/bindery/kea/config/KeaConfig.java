@@ -135,7 +135,7 @@ public record KeaConfig(
         && !definedVariables().isEmpty();
   }
 
-  private RelayVariables definedVariables() {
+  RelayVariables definedVariables() {
     return hook("lease_cmds")
         .map(hook -> RelayVariables.of(hook.at("/parameters/binding-variables")))
         .orElse(RelayVariables.NONE);

@@ -132,6 +132,12 @@ public final class KeaSettings {
     if (config.sendsOutdatedVariables()) {
       problems.put(KeaRequirement.HOOK_ORDER, "Kea loads the ha hook before the lease_cmds hook");
     }
+    if (VERSION.matcher(version).lookingAt()
+        && !isOlderThan(3, 0)
+        && config.definedVariables().isEmpty()) {
+      problems.put(
+          KeaRequirement.BINDING_VARIABLES, "Kea has no binding variables for the relay data");
+    }
     if (config.isTruncated()) {
       problems.put(KeaRequirement.CONFIG_SIZE, KeaConfigParser.describeLimit());
     }

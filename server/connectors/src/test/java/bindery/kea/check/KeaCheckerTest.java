@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -49,6 +48,7 @@ final class KeaCheckerTest {
   private final Path config;
   private final Path leases;
   private final Map<String, String> environment;
+  private List<KeaRequirement> acceptedNotes = List.of(KeaRequirement.BINDING_VARIABLES);
 
   KeaCheckerTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
@@ -79,7 +79,7 @@ final class KeaCheckerTest {
             environment,
             TestSchedulers.withNanoTime(() -> 0)),
         checks,
-        Set.of(accepted),
+        Stream.concat(acceptedNotes.stream(), Stream.of(accepted)).collect(Collectors.toSet()),
         Optional.of(directory.resolve(checks.getClass().getSimpleName())),
         () -> 0);
   }
@@ -244,6 +244,43 @@ final class KeaCheckerTest {
 
     Files.writeString(leases, "address,duid");
     assertThat(names(checker)).isEmpty();
+    assertThat(names(csv(leases))).isEmpty();
+  }
+
+  @Test
+  void memoryOnly_failsForKeaHa_unlessAPartnerHasTheLeases() throws Exception {
+    edit("\"memfile\"", "&, \"persist\": false");
+    assertThat(names(ha(0))).isEmpty();
+
+    Files.writeString(config, Files.readString(config).replace("load-balancing", "passive-backup"));
+    assertThat(names(ha(0))).containsExactly("persist");
+    assertThat(names(csv(leases))).containsExactly("memfile");
+
+    Files.writeString(config, Files.readString(config).replace("memfile", "mysql"));
+    assertThat(names(ha(0))).isEmpty();
+  }
+
+  @Test
+  void missingVariables_areANote_onlyIfKeaIsKnownToSupportThem() throws Exception {
+    acceptedNotes = List.of();
+    assertThat(names(ha(0))).containsExactly("note.binding-variables");
+    assertThat(csv(leases).check())
+        .singleElement()
+        .matches(note -> KeaRequirement.isNote(note) && !note.getHidesLeases());
+    assertThat(names(csv(leases, KeaRequirement.BINDING_VARIABLES))).isEmpty();
+
+    for (String version : List.of("2.6.3", "unknown")) {
+      install(version);
+      assertThat(names(csv(leases))).isEmpty();
+    }
+
+    install("3.0.4");
+    edit(
+        "lease_cmds.so\"",
+        """
+        &, "parameters": { "binding-variables": [
+          { "name": "a", "source": "query", "expression": "addrtotext(relay6[0].peeraddr)" } ] }
+        """);
     assertThat(names(csv(leases))).isEmpty();
   }
 

@@ -415,7 +415,7 @@ final class KeaConfigMonitorTest {
     Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
     new KeaSettings(
             config,
-            "3.0.4",
+            "2.6.3",
             /* isLoaded= */ true,
             Optional.empty(),
             /* hasLeftDataDirectory= */ false)

@@ -33,6 +33,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     STORE("store", "a-store-is-damaged"),
     /** The sources are feeding correctly. */
     FEED("feed", "the-cluster-has-no-leader"),
+    /** The feeders' notes about their DHCPv6 servers. Never warns, and is omitted without one. */
+    SERVER_NOTE("server-note", "a-feeder-has-a-note"),
     /** The clock agrees with the other members' clocks. */
     CLOCK("clock", "a-clock-is-wrong"),
     /**

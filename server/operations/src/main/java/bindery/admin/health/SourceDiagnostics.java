@@ -153,7 +153,9 @@ public final class SourceDiagnostics {
       guests.findStoppedGuest(feeder).ifPresent(warnings::add);
       activity.connection(source, feeder).ifPresent(this::checkCertificate);
       for (FeederFinding finding : feeder.getFindingsList()) {
-        warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
+        if (!ServerNotes.isNote(finding)) {
+          warnings.add(SourceWarning.ofFinding(name, feeder.getName(), finding));
+        }
       }
     }
     for (DifferingLeases leases : DifferingLeases.findAll(view, source)) {
