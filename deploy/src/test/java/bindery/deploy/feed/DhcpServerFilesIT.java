@@ -328,10 +328,12 @@ final class DhcpServerFilesIT {
         "option dhcp6.rapid-commit; subnet6 2001:db8:d::/64 { prefix6 3fff:f:0:%1$s:: 3fff:f:0:%1$s:: /56; }";
     String host =
         "host shop { host-identifier option dhcp6.client-id 0:3:0:1:2:0:5e:70:0:%s; fixed-prefix6 3fff:f:0:%s::/56; }";
+    String byMac =
+        "host mac { hardware ethernet 2:0:5e:70:0:9; fixed-prefix6 3fff:f:0:9000::/56; }";
     String dynamic = "0003000102005e700001";
     String former = "0003000102005e700002";
     String successor = "0003000102005e700003";
-    Path config = write("restarted.conf", subnet.formatted(100) + host.formatted(2, 2000));
+    Path config = write("restarted.conf", subnet.formatted(100) + host.formatted(2, 2000) + byMac);
     Path leaseFile = write("restarted.leases", "");
     run(0, "link put restarted 2001:db8:f::/64 --pool 3fff:f::/48");
     assertThat(runDhcpd(config, leaseFile, dynamic, former).lines())
@@ -346,6 +348,7 @@ final class DhcpServerFilesIT {
             "--source=restarted",
             "--dhcpd-config=" + config)) {
       awaitLease(former, "3fff:f:0:2000::/56");
+      feeder.awaitLog("event=fixed_hosts cannot feed 1 host, such as mac");
 
       Files.writeString(config, subnet.formatted(100) + host.formatted(3, 3000));
       assertThat(runDhcpd(config, leaseFile, successor).lines())

@@ -35,6 +35,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
           // A node raises this to INFO (see {@code Logging}).
           Map.entry("bindery", Level.WARN),
           // Connectors and the route daemon are long-running, like nodes.
+          Map.entry("bindery.dhcpd", Level.INFO),
           Map.entry("bindery.feeder", Level.INFO),
           Map.entry("bindery.kea", Level.INFO),
           Map.entry("bindery.routes", Level.INFO),
@@ -110,7 +111,8 @@ public final class LogbackProvider extends LogbackServiceProvider {
 
   /** Formats events as text. Parses the pattern lazily, because most commands log nothing. */
   private static final class LazyPatternLayout extends LayoutBase<ILoggingEvent> {
-    @GuardedBy("this") private @Nullable PatternLayout layout;
+    @GuardedBy("this")
+    private @Nullable PatternLayout layout;
 
     LazyPatternLayout(LoggerContext context) {
       setContext(context);

@@ -5,11 +5,14 @@ import bindery.base.Plural;
 import bindery.dhcpd.DhcpdConfig.Host;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LineRange;
+import bindery.feeder.FindingSender;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
+import bindery.model.NodeApi;
 import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
+import bindery.v1.Finding;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
 import com.google.protobuf.ByteString;
@@ -49,6 +52,7 @@ public final class FixedHosts {
   private static final Set<Path> DEFAULT_LEASE_FILES =
       Set.of(Path.of("/var/lib/dhcp/dhcpd6.leases"), Path.of("/var/lib/dhcpd/dhcpd6.leases"));
   private static final long CLT_LEAD_SECONDS_MAX = 2;
+  private static final int NOTE_CHARS_MAX = 900;
   private static final String NO_ADDRESS = "-";
 
   private final Optional<Path> configFile;
@@ -56,6 +60,7 @@ public final class FixedHosts {
   private Map<String, Holder> leases; // by the text of the address or prefix
   private Map<String, Holder> saved;
   private long cltt;
+  private volatile List<Finding> findings = List.of();
 
   /** Identifies a host. One client can have a host on each link. */
   private record Holder(Duid client, String address) {}
@@ -80,19 +85,20 @@ public final class FixedHosts {
   }
 
   /**
-   * Reads the configuration again, and logs what it cannot feed.
+   * Reads the configuration again, and notes what it cannot feed.
    *
    * @param start when dhcpd has last started; empty if that is unknown
    * @return whether a lease was removed
    */
   boolean refresh(Optional<Instant> start) {
     if (configFile.isEmpty()) {
-      note(
-          "the feeder reads no hosts with a fixed address or prefix; to feed them, set --dhcpd-config");
+      LOG.info(
+          "event=fixed_hosts the feeder reads no hosts with a fixed address or prefix; to feed them, set --dhcpd-config");
       return false;
     }
     DhcpdConfig config = DhcpdConfig.read(configFile.get());
-    Map<String, Holder> configured = leasesOf(config);
+    List<String> notes = new ArrayList<>();
+    Map<String, Holder> configured = leasesOf(config, notes);
     boolean isLoaded = start.isPresent() && !config.changed().isAfter(start.get());
     Map<String, Holder> next = new TreeMap<>(configured);
     if (!isLoaded) {
@@ -102,26 +108,33 @@ public final class FixedHosts {
     }
     boolean hasRemoved = !next.keySet().containsAll(leases.keySet());
     leases = next;
-    note("%s has %s to feed".formatted(configFile.get(), count(configured.size())));
     long kept =
         next.entrySet().stream().filter(lease -> !configured.entrySet().contains(lease)).count();
     if (config.error().isPresent()) {
-      note(
+      notes.add(
           "cannot read the whole configuration: %s; hosts may be missing, and none is removed; fix the file or its permissions, and restart dhcpd"
               .formatted(config.error().get()));
     } else if (kept > 0) {
-      note(
+      notes.add(
           "the feeder keeps %s from an earlier configuration until dhcpd restarts"
               .formatted(count(kept)));
     }
+    LOG.info("event=fixed_hosts {} has {} to feed", configFile.get(), count(configured.size()));
+    notes.forEach(note -> LOG.info("event=fixed_hosts {}", note));
+    findings = notes.stream().map(FixedHosts::toFinding).toList();
     return hasRemoved;
+  }
+
+  /** Returns the notes of the last read. Thread-safe. */
+  public List<Finding> findings() {
+    return findings;
   }
 
   private static String count(long leases) {
     return Plural.of(leases, "fixed address or prefix", "fixed addresses or prefixes");
   }
 
-  private Map<String, Holder> leasesOf(DhcpdConfig config) {
+  private Map<String, Holder> leasesOf(DhcpdConfig config, List<String> notes) {
     Map<String, List<String>> skippedHosts = new TreeMap<>(); // by reason
     Map<String, List<Holder>> claims = new HashMap<>();
     for (Host host : config.hosts()) {
@@ -141,7 +154,7 @@ public final class FixedHosts {
     }
     skippedHosts.forEach(
         (reason, names) ->
-            note(
+            notes.add(
                 "cannot feed %s, such as %s: %s"
                     .formatted(Plural.of(names.size(), "host"), names.get(0), reason)));
 
@@ -160,7 +173,7 @@ public final class FixedHosts {
           }
         });
     if (!shared.isEmpty()) {
-      note(
+      notes.add(
           "several clients share %s, such as %s; the feeder keeps a client that it already feeds, and adds none; delete the unused hosts"
               .formatted(count(shared.size()), shared.get(0)));
     }
@@ -187,13 +200,16 @@ public final class FixedHosts {
     return isStorable
         ? Optional.empty()
         : Optional.of(
-            "expected a unicast address, and fewer than "
+            "the cluster cannot store its leases (expected a unicast address, and fewer than "
                 + UpdateLimits.LEASES_MAX
-                + " unicast prefixes");
+                + " unicast prefixes)");
   }
 
-  private static void note(String message) {
-    LOG.info("event=fixed_hosts {}", message);
+  private static Finding toFinding(String note) {
+    return Finding.newBuilder()
+        .setName(NodeApi.NOTE_PREFIX + "fixed-hosts")
+        .setMessage(FindingSender.toMessageText(note, NOTE_CHARS_MAX))
+        .build();
   }
 
   /**

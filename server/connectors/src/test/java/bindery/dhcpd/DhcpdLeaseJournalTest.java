@@ -9,6 +9,7 @@ import bindery.feeder.FilePosition;
 import bindery.feeder.tail.LeaseJournal.Tail;
 import bindery.model.Ipv6Address;
 import bindery.v1.Exchange;
+import bindery.v1.Finding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,6 +37,7 @@ final class DhcpdLeaseJournalTest {
   private final Path config;
   private final List<String> requests = new ArrayList<>();
   private final List<Tail> tails = new ArrayList<>();
+  private Supplier<List<Finding>> findings = List::of;
   private boolean isGuest;
 
   DhcpdLeaseJournalTest(@TempDir Path directory) throws IOException {
@@ -56,8 +59,13 @@ final class DhcpdLeaseJournalTest {
         new FixedHosts(Optional.of(config), Optional.of(directory.resolve("position.hosts")));
     DhcpdLeaseJournal journal =
         new DhcpdLeaseJournal(file, hosts, Duration.ZERO, Scheduler.system());
+    findings = hosts::findings;
     journal.connect(() -> isGuest, loss -> requests.add(loss.orElse(RESYNC)));
     return journal;
+  }
+
+  private List<String> notes() {
+    return findings.get().stream().map(Finding::getMessage).toList();
   }
 
   private Tail closedLater(Tail tail) {
@@ -227,6 +235,10 @@ final class DhcpdLeaseJournalTest {
     configure(host(3, 2) + host(4, 4));
 
     assertThat(read(open())).containsExactly("1 has 1", "2 has 2", "4 has 4");
+    assertThat(notes())
+        .singleElement()
+        .asString()
+        .contains("keeps 2 fixed", "until dhcpd restarts");
   }
 
   @Test
@@ -252,6 +264,12 @@ final class DhcpdLeaseJournalTest {
 
     assertThat(read(tail)).containsExactly("1 has 1", "3 has 2");
     assertThat(requests).isEmpty();
+    assertThat(notes()).singleElement().asString().contains(directory.resolve("missing") + " (");
+
+    configure(host(3, 2));
+    restartDhcpd("");
+    assertThat(read(tail)).containsExactly("3 has 2");
+    assertThat(notes()).isEmpty();
   }
 
   @Test
@@ -270,7 +288,7 @@ final class DhcpdLeaseJournalTest {
   }
 
   @Test
-  void hostsThatCannotBeFed_areSkipped() throws Exception {
+  void hostsThatCannotBeFed_getANote() throws Exception {
     configure(
         host(1, 1)
             + """
@@ -282,6 +300,8 @@ final class DhcpdLeaseJournalTest {
             """);
 
     assertThat(read(open())).containsExactly("1 has 1");
+    assertThat(String.join("\n", notes()))
+        .contains("2 hosts, such as mac: the client's DUID", "such as away", "such as group");
   }
 
   @Test
