@@ -3,6 +3,7 @@ package bindery.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.feeder.tail.PositionFile;
 import bindery.feeder.tail.SavedPositionReader;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.config.FakeKeaControlSocket;
@@ -22,6 +23,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class KeaTailerTest extends TailerTestBase {
   KeaTailerTest(@TempDir Path directory) throws IOException {
@@ -127,6 +130,24 @@ final class KeaTailerTest extends TailerTestBase {
 
     awaitActiveLeases(1, 2);
     assertThat(statusLines).noneMatch(line -> line.contains("full resync"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void switchTo_resyncsFromTheNewFile_andNeedsANewSessionOnlyForAHold(boolean hasLoss)
+      throws Exception {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    RunningTailer running = start().awaitCaughtUp();
+    KeaLeaseFileSimulator moved =
+        KeaLeaseFileSimulator.create(Files.createDirectory(directory.resolve("disk")));
+    moved.append(KeaLeaseFileSimulator.grantRow(1, CLTT), KeaLeaseFileSimulator.grantRow(2, CLTT));
+
+    running.switchTo(moved.base, hasLoss ? Optional.of("the file is smaller") : Optional.empty());
+
+    awaitActiveLeases(1, 2);
+    await().until(() -> PositionFile.leaseFileOf(positionFile).equals(Optional.of(moved.base)));
+    assertThat(cluster.opens().stream().map(Open::getServerWentBack).toList())
+        .isEqualTo(hasLoss ? List.of(false, true) : List.of(false));
   }
 
   @Test

@@ -13,6 +13,8 @@ import bindery.feeder.tail.SavedPositionReader;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaLeaseFileSimulator;
+import bindery.kea.csv.KeaLeaseJournal;
+import bindery.kea.lease.RelayVariables;
 import bindery.v1.Finding;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -127,6 +129,14 @@ abstract class TailerTestBase {
           .until(() -> tailer.isCaughtUp() || completion.isDone());
       assertThat(completion).isNotDone();
       return this;
+    }
+
+    void switchTo(Path file, Optional<String> loss) {
+      tailer.switchTo(
+          file,
+          new KeaLeaseJournal(
+              file, options().pollInterval(), () -> RelayVariables.NONE, System::nanoTime),
+          loss);
     }
 
     List<Finding> findings() {
