@@ -5,6 +5,7 @@ import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.kea.HaUpdate;
 import bindery.simulator.time.Program;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,11 +25,13 @@ final class FeederService {
   // After a loss of power, the node notices only in the next tick.
   private final List<NodeChannel> deadChannels = new ArrayList<>();
   private Optional<FeederProcess> last = Optional.empty();
-  private Optional<Integer> lastStart = Optional.empty(); // empty while the feeder should be down
+  private Optional<Start> lastStart = Optional.empty(); // empty while the feeder should be down
   private boolean isEnabled;
   private boolean isStalling;
 
   private record FeederProcess(Feeder feeder, Program program, NodeChannel channel) {}
+
+  private record Start(int time, Path leaseFile) {}
 
   FeederService(Host host, Site site) {
     this.host = host;
@@ -72,7 +75,7 @@ final class FeederService {
   void startIfDue() {
     if (isEnabled && host.hasPower() && !failure.isActive() && !shouldRun()) {
       site.story().addEvent("The feeder starts on host " + host.name());
-      lastStart = Optional.of(site.agenda().now());
+      lastStart = Optional.of(new Start(site.agenda().now(), host.kea().leaseFile()));
       startProcess();
     }
   }
@@ -207,11 +210,18 @@ final class FeederService {
   /** Offers an update of Kea, and returns whether a feeder should be able to pass it on. */
   boolean receive(HaUpdate update) {
     running().ifPresent(process -> process.feeder().receive(update));
-    return isConnected() && lastStart.orElseThrow() < site.agenda().now();
+    return isConnected() && lastStart.orElseThrow().time() < site.agenda().now();
   }
 
-  /** Returns whether a feeder should be running, and can reach the cluster. */
+  /**
+   * Returns whether a feeder should be running, and can reach both Kea's leases and the cluster. A
+   * feeder of the baseline reads a moved lease file only after its restart, so the leases until
+   * then count as unfed if they are missing.
+   */
   boolean isConnected() {
-    return lastStart.isPresent() && !isStalling && !cutOff.isActive() && site.node().isUp();
+    return lastStart.filter(start -> start.leaseFile().equals(host.kea().leaseFile())).isPresent()
+        && !isStalling
+        && !cutOff.isActive()
+        && site.node().isUp();
   }
 }
