@@ -112,7 +112,8 @@ class Site:
             log = os.path.join(server.home, "feeder.log")
             process, _ = bindery.start_until(
                 [self.program, "feed", feeder, *own, "--source", "kea", "--feeder", f"kea{number}", "--kea-config", server.config,
-                 *options, *self.cluster.servers()], log, functools.partial(has_resynced, log))
+                 *options, *self.cluster.servers()], log, functools.partial(has_resynced, log),
+                {"KEA_DHCP_DATA_DIR": os.path.dirname(server.lease_file())})  # kea-ha cannot see into Kea's chroot
             self.stack.callback(process.wait, 60)
             self.stack.callback(process.terminate)
             self.feeders.append(process)

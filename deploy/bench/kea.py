@@ -88,7 +88,7 @@ class Kea:
             json.dump({"Dhcp6": {
                 "server-id": {"type": "EN", "enterprise-id": clients.ENTERPRISE, "identifier": "0A0B0C", "persist": False},
                 "control-socket": {"socket-type": "unix", "socket-name": "/run/kea/control"},
-                "lease-database": {"type": "memfile", "persist": True, "name": "/var/lib/kea/kea-leases6.csv", "lfc-interval": 0},
+                "lease-database": {"type": "memfile", "persist": True, "lfc-interval": 0},
                 "store-extended-info": True, "valid-lifetime": clients.VALID_SECONDS, "preferred-lifetime": clients.PREFERRED_SECONDS,
                 "multi-threading": {"enable-multi-threading": True},
                 "loggers": [{"name": "kea-dhcp6", "severity": "WARN", "output-options": [{"output": "stdout"}]}],

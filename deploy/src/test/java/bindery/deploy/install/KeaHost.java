@@ -122,6 +122,12 @@ final class KeaHost {
             () ->
                 assertThat(machine.run("curl -sS http://127.0.0.1:8765/metrics").output())
                     .contains("bindery_kea_reconciliations_total{outcome=\"whole\"}"));
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(machine.runChecked("journalctl -o cat -u " + FEEDERS.get(0)))
+                    .contains("the feeder also reads /var/lib/kea/"));
     for (String feeder : FEEDERS) {
       String killed = property(feeder, "MainPID");
       assertThat(machine.runChecked("ps -o user= -p " + killed).strip()).isEqualTo("bindery");

@@ -111,7 +111,8 @@ final class FailureAlertsRun {
     }
     assertThat(feeder.log()).contains(" removed=0 ");
     String report = replaceLeases();
-    for (int i = 0; i < ATTEMPTS_MAX && report.contains("removed=unknown"); i++) {
+    // After a stall, the feeder can also have found the changes in Kea's lease file first.
+    for (int i = 0; i < ATTEMPTS_MAX && !report.contains(" updated=2 removed=1 "); i++) {
       addLease(testbed, 2);
       var unused = reconcile();
       deleteLease(3);
