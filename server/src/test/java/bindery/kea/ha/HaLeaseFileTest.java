@@ -194,6 +194,55 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   }
 
   @Test
+  void deletionsWhileKeasClockIsAhead_areIgnored() throws IOException {
+    SimulatedLease[] granted = leases(1, 2);
+    grant(granted);
+    simulation.cluster.skewMillis = 3_600_000;
+    delete(granted[0]);
+    assertLeases(granted);
+
+    simulation.cluster.skewMillis = 0;
+    simulation.pass(5);
+    delete(granted[1]);
+    assertLeases(granted[0]);
+  }
+
+  @Test
+  void renumbering_opensNoGap() throws IOException {
+    SimulatedLease[] old = leases(1, 30);
+    grant(old);
+    List<Integer> before = reconciliations();
+    SimulatedLease[] next =
+        Stream.of(leases(101, 130))
+            .map(lease -> lease.withClient(lease.number() - 100))
+            .toArray(SimulatedLease[]::new);
+    delete(old);
+    second.put(old); // only the server that answers deletes the old prefix
+    write(next);
+    report(next);
+
+    assertLeases(next);
+    assertThat(reconciliations()).isEqualTo(before);
+  }
+
+  @Test
+  void renewalJustBeforeASampleIsDue_isNoMissedGrant() throws IOException {
+    List<Integer> before = reconciliations();
+    SimulatedLease granted = lease(1, 0);
+    write(granted);
+    report(granted);
+    flood();
+    simulation.pass(59);
+    SimulatedLease renewed = lease(1, 0);
+    write(renewed);
+    simulation.pass(2);
+    report(renewed);
+
+    assertLeases(renewed);
+    assertKeaIsLeftAlone(before);
+  }
+
+  @Test
   void wipe_removesNothingBeforeTheSweep() throws IOException {
     SimulatedLease[] granted = leases(1, 110);
     grant(granted);
@@ -209,21 +258,23 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
 
   @Test
   void grantsKeepMissing_failTheCheckUntilUpdatesArrive() throws IOException {
+    // Otherwise either feeder could win each correction, and count it.
+    simulation.startFeeder(0, false);
+    simulation.feeder(0).receive(false);
+    simulation.pass(30);
     write(leases(1, 5));
     simulation.pass(70);
-    assertThat(failedChecks(0)).as("as during a restart of a feeder").isEmpty();
+    assertThat(failedChecks(1)).as("as during a restart of a feeder").isEmpty();
 
     write(leases(6, 6));
     simulation.pass(15);
-    assertThat(failedChecks(0)).containsExactly(KeaRequirement.UPDATE_PATH);
     assertThat(failedChecks(1)).containsExactly(KeaRequirement.UPDATE_PATH);
 
     SimulatedLease delivered = lease(7, 0);
     write(delivered);
     report(delivered);
     simulation.pass(200);
-    assertThat(failedChecks(0)).isEmpty();
-    assertThat(failedChecks(1)).as("at the standby").isEmpty();
+    assertThat(failedChecks(1)).isEmpty();
   }
 
   @Test

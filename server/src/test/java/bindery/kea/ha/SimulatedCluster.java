@@ -32,6 +32,9 @@ final class SimulatedCluster implements AutoCloseable {
   /** The lag of the slowest feeder, as the status reports it. */
   long lagMillis;
 
+  /** How far the status shows the source's clock ahead. */
+  long skewMillis;
+
   private final ApplyFixture store;
   private VirtualScheduler time =
       new VirtualScheduler((ApplyFixture.START + ApplyFixture.NOW) * 1_000);
@@ -44,7 +47,11 @@ final class SimulatedCluster implements AutoCloseable {
   StatusResponse status() {
     return StatusResponse.newBuilder()
         .setLevel(BindingStore.LEVEL_SUPPORTED)
-        .addSources(SourceStatus.newBuilder().setName(SOURCE).setLagMillis(lagMillis))
+        .addSources(
+            SourceStatus.newBuilder()
+                .setName(SOURCE)
+                .setLagMillis(lagMillis)
+                .setSkewMillis(skewMillis))
         .build();
   }
 

@@ -33,7 +33,7 @@ public final class ConflictQueue {
    * Holds one conflict.
    *
    * @param hasPropagated whether the update that caused it has had time to reach both servers
-   * @param onNewerGrant runs if Kea has a later grant than the cluster
+   * @param onNewerGrant runs if a correction has given the cluster a later grant; must not block
    */
   record Entry(
       LeaseKey key,

@@ -158,9 +158,6 @@ public final class LeaseCorrector {
       if (!isExpired && state.isPresent()) {
         send(entry, grantOf(state.get(), stored), isOlder, generation);
       }
-      if (held.cltt() > stored.getCltt()) {
-        entry.onNewerGrant().run();
-      }
     } else if (versions.byServer().values().stream().noneMatch(KeaLease::isReclaimed)) {
       Duration waited = Duration.ofNanos(context.scheduler().nanoTime() - entry.reportedNanos());
       if (found.hasRestartedWithin(waited)) {
@@ -285,6 +282,9 @@ public final class LeaseCorrector {
                   reason,
                   logLimit.countedOnly());
             }
+          }
+          if (result.isAllNew() && state.getCltt() > entry.conflict().getCltt()) {
+            entry.onNewerGrant().run();
           }
           if (isRollback && result.isAllNew() && logLimit.admits()) {
             LOG.info(

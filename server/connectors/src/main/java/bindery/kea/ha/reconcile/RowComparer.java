@@ -13,6 +13,7 @@ import bindery.kea.lease.MalformedLeaseException;
 import bindery.model.LeaseKey;
 import bindery.v1.Conflict;
 import bindery.v1.Item;
+import bindery.v1.SourceStatus;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +44,10 @@ public final class RowComparer {
 
   // Updates with less lag still arrive before their rows are due.
   private static final Duration LAG_MAX = Duration.ofMillis(1_500);
-  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration SKEW_MAX = Duration.ofSeconds(5);
+
+  // Shorter than the wait of a row, so that the status is from after that row.
+  private static final Duration STATUS_INTERVAL = Duration.ofSeconds(2);
 
   private static final Duration CLIENT_GRANT_AGE_MAX = Duration.ofSeconds(60);
 
@@ -58,6 +62,7 @@ public final class RowComparer {
   // Confined to the thread of run().
   private final Cooldown nextStatus;
   private boolean isSourceBehind;
+  private boolean isClockAhead;
   private long lastRunNanos;
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
@@ -107,6 +112,13 @@ public final class RowComparer {
     }
     long limit = Math.min(BATCH_MAX, (now - lastRunNanos) / TIME_PER_ROW.toNanos());
     lastRunNanos = now;
+    if (rows.hasDue() || isClockAhead) {
+      refreshStatus();
+    }
+    // Without a flush timer, Kea deletes what has expired by its clock, even if that is wrong.
+    if (isClockAhead || context.keaClock().knownMillis() == 0) {
+      rows.removeEnds();
+    }
     if (!inFlight.isDone() || !rows.hasDue() || isBehind()) {
       return;
     }
@@ -123,23 +135,28 @@ public final class RowComparer {
     inFlight = feed.submit(items).thenAccept(result -> onCompared(sent, result));
   }
 
-  private boolean isBehind() throws InterruptedException {
-    if (feed.isLagging() || context.arrivalDelay().millis() > LAG_MAX.toMillis()) {
-      return true;
+  private boolean isBehind() {
+    return isSourceBehind
+        || feed.isLagging()
+        || context.arrivalDelay().millis() > LAG_MAX.toMillis();
+  }
+
+  private void refreshStatus() throws InterruptedException {
+    if (!nextStatus.isOver() || feed.isLagging()) {
+      return;
     }
-    if (nextStatus.isOver()) {
-      nextStatus.start(STATUS_INTERVAL);
-      try {
-        isSourceBehind =
-            cluster.status().getSourcesList().stream()
-                .anyMatch(
-                    each ->
-                        each.getName().equals(source) && each.getLagMillis() > LAG_MAX.toMillis());
-      } catch (ApiException e) {
-        isSourceBehind = false; // the feed works, and only the partner's lag is unknown
-      }
+    nextStatus.start(STATUS_INTERVAL);
+    try {
+      SourceStatus status =
+          cluster.status().getSourcesList().stream()
+              .filter(each -> each.getName().equals(source))
+              .findAny()
+              .orElse(SourceStatus.getDefaultInstance());
+      isSourceBehind = status.getLagMillis() > LAG_MAX.toMillis();
+      isClockAhead = status.getSkewMillis() > SKEW_MAX.toMillis();
+    } catch (ApiException e) {
+      isSourceBehind = false; // the feed works, and only the partner's lag is unknown
     }
-    return isSourceBehind;
   }
 
   private synchronized void onCompared(Map<LeaseKey, Row> sent, DeliveryResult result) {
@@ -157,7 +174,8 @@ public final class RowComparer {
       }
       if (row.lease().isHeld()) {
         conflicts.offer(stored, () -> onMissed(row));
-      } else if (!stored.getClient().isEmpty()) {
+      } else if (!stored.getClient().isEmpty() && stored.getSuccessorsCount() == 0) {
+        // With a successor, Kea has replaced the lease, and that grant has raised the conflict.
         ended.add(stored);
       }
     }

@@ -17,7 +17,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Holds the new rows of Kea's lease file for which this feeder has got no update, until they are
- * due for a comparison with the cluster. Each lease has one entry, with its last row.
+ * due for a comparison with the cluster. Each lease has one entry. A later row replaces it and
+ * waits again, unless it is a renewal.
  *
  * <p>Beyond {@value #ROWS_MAX} rows, it drops the new ones. That is normal on a standby in a storm,
  * when the updates to the partner's feeder can be late too. So the remaining rows are only a
@@ -99,17 +100,24 @@ public final class UnreportedRows {
       return; // the cluster expires leases itself
     }
     Update update = updates.get(row.key());
+    boolean isReported = update != null && update.covers(row);
     Waiting earlier = rows.get(row.key());
-    if (update != null && update.covers(row)) {
-      rows.remove(row.key());
-    } else if (earlier != null) {
-      // With a new time, a client that asks every second would never be due.
-      rows.put(row.key(), new Waiting(row, earlier.readNanos()));
-    } else if (rows.size() < ROWS_MAX) {
+    if (!isReported && earlier != null && renews(row, earlier.lease())) {
+      return; // otherwise a client that asks every second would never be due
+    }
+    rows.remove(row.key());
+    if (isReported) {
+      return;
+    }
+    if (rows.size() < ROWS_MAX) {
       rows.put(row.key(), new Waiting(row, nanoClock.getAsLong()));
     } else {
       onDropped();
     }
+  }
+
+  private static boolean renews(KeaLease row, KeaLease earlier) {
+    return row.isHeld() && earlier.isHeld() && row.duid().equals(earlier.duid());
   }
 
   /** Notes that rows were left out. */
