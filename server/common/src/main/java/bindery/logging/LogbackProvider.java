@@ -111,8 +111,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
 
   /** Formats events as text. Parses the pattern lazily, because most commands log nothing. */
   private static final class LazyPatternLayout extends LayoutBase<ILoggingEvent> {
-    @GuardedBy("this")
-    private @Nullable PatternLayout layout;
+    @GuardedBy("this") private @Nullable PatternLayout layout;
 
     LazyPatternLayout(LoggerContext context) {
       setContext(context);

@@ -47,31 +47,23 @@ public final class FeederNameGuard {
   private final long host;
   private final ToLongFunction<Path> installation;
 
-  @GuardedBy("this")
-  private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
+  @GuardedBy("this") private final GuestIdentity.Builder identity = GuestIdentity.newBuilder();
 
-  @GuardedBy("this")
-  private NameState state = NameState.STARTING;
+  @GuardedBy("this") private NameState state = NameState.STARTING;
 
-  @GuardedBy("this")
-  private RivalObserver rival = new RivalObserver();
+  @GuardedBy("this") private RivalObserver rival = new RivalObserver();
 
-  @GuardedBy("this")
-  private long instance;
+  @GuardedBy("this") private long instance;
 
   // The upper half of each instance number, if the feeder has a state file.
-  @GuardedBy("this")
-  private OptionalInt stateTag = OptionalInt.empty();
+  @GuardedBy("this") private OptionalInt stateTag = OptionalInt.empty();
 
-  @GuardedBy("this")
-  private long waitStartNanos;
+  @GuardedBy("this") private long waitStartNanos;
 
-  @GuardedBy("this")
-  private boolean missesLeases;
+  @GuardedBy("this") private boolean missesLeases;
 
   // Set from a takeover by moved clients until the name is lost. The rival then stands by.
-  @GuardedBy("this")
-  private OptionalLong replacesInstance = OptionalLong.empty();
+  @GuardedBy("this") private OptionalLong replacesInstance = OptionalLong.empty();
 
   /**
    * Describes a takeover from a rival, whose changes a resync must replace.
@@ -162,8 +154,7 @@ public final class FeederNameGuard {
         new Claim(id, takesOver ? Optional.of(new Takeover(missingSince())) : Optional.empty()));
   }
 
-  @GuardedBy("this")
-  private Optional<Instant> missingSince() {
+  @GuardedBy("this") private Optional<Instant> missingSince() {
     if (!rival.isLongRunning() || rival.last().hasGuest()) {
       return Optional.empty();
     }
@@ -317,8 +308,7 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this")
-  private void onTakingOver(Event cause) {
+  @GuardedBy("this") private void onTakingOver(Event cause) {
     if (cause == Event.CLIENTS_MOVED) {
       replacesInstance = OptionalLong.of(rival.last().getInstance());
       LOG.warn(
@@ -330,8 +320,7 @@ public final class FeederNameGuard {
     }
   }
 
-  @GuardedBy("this")
-  private String rivalAddress() {
+  @GuardedBy("this") private String rivalAddress() {
     return rival.last().getAddress().isEmpty() ? "an unknown address" : rival.last().getAddress();
   }
 

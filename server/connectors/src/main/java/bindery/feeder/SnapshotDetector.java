@@ -49,14 +49,11 @@ final class SnapshotDetector {
   private final LineLimit logLimit;
   private final Object fileLock = new Object();
 
-  @GuardedBy("this")
-  private long session; // 0 while the file must keep its content
+  @GuardedBy("this") private long session; // 0 while the file must keep its content
 
-  @GuardedBy("this")
-  private long confirmedUntil;
+  @GuardedBy("this") private long confirmedUntil;
 
-  @GuardedBy("this")
-  private long confirmedNanos;
+  @GuardedBy("this") private long confirmedNanos;
 
   /**
    * Creates the detector without reading the file.

@@ -47,11 +47,9 @@ public final class ConflictQueue {
   private final HaContext context;
 
   // Each map has one delay, so its order of insertion is the order in which entries become due.
-  @GuardedBy("this")
-  private final Map<LeaseKey, Entry> fresh = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Entry> fresh = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, Entry> postponed = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Entry> postponed = new LinkedHashMap<>();
 
   public ConflictQueue(int capacity, HaContext context) {
     this.capacity = capacity;

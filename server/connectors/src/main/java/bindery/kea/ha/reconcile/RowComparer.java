@@ -66,20 +66,15 @@ public final class RowComparer {
   private long lastRunNanos;
   private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
-  @GuardedBy("this")
-  private final Cooldown nextGap;
+  @GuardedBy("this") private final Cooldown nextGap;
 
-  @GuardedBy("this")
-  private boolean needsGap;
+  @GuardedBy("this") private boolean needsGap;
 
-  @GuardedBy("this")
-  private long gapNanos;
+  @GuardedBy("this") private long gapNanos;
 
-  @GuardedBy("this")
-  private final Cooldown removalMinute;
+  @GuardedBy("this") private final Cooldown removalMinute;
 
-  @GuardedBy("this")
-  private int removals;
+  @GuardedBy("this") private int removals;
 
   public RowComparer(
       HaContext context,
@@ -187,8 +182,7 @@ public final class RowComparer {
     }
   }
 
-  @GuardedBy("this")
-  private void queueRemovals(List<Conflict> ended) {
+  @GuardedBy("this") private void queueRemovals(List<Conflict> ended) {
     if (removalMinute.isOver()) {
       removalMinute.start(MINUTE);
       removals = 0;

@@ -56,14 +56,11 @@ public final class UnreportedRows {
   // Separate from the rows, so that Kea's requests never wait for the file.
   private final BlockingQueue<Update> arrived = new ArrayBlockingQueue<>(UPDATES_MAX);
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, Update> updates = new HashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Update> updates = new HashMap<>();
 
-  @GuardedBy("this")
-  private final Map<LeaseKey, Waiting> rows = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Waiting> rows = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private long droppedNanos;
+  @GuardedBy("this") private long droppedNanos;
 
   public UnreportedRows(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
@@ -140,14 +137,12 @@ public final class UnreportedRows {
     return due;
   }
 
-  @GuardedBy("this")
-  private boolean isDue(Waiting row) {
+  @GuardedBy("this") private boolean isDue(Waiting row) {
     return nanoClock.getAsLong() - row.readNanos()
         >= (isSample(row) ? SAMPLE_DELAY : DELAY).toNanos();
   }
 
-  @GuardedBy("this")
-  private boolean isSample(Waiting row) {
+  @GuardedBy("this") private boolean isSample(Waiting row) {
     return droppedNanos - row.readNanos() >= 0;
   }
 

@@ -27,26 +27,19 @@ public final class MissedUpdateDetector {
 
   private final LongSupplier nanoClock;
 
-  @GuardedBy("this")
-  private long points;
+  @GuardedBy("this") private long points;
 
-  @GuardedBy("this")
-  private long firstMissNanos;
+  @GuardedBy("this") private long firstMissNanos;
 
-  @GuardedBy("this")
-  private long lastMissNanos;
+  @GuardedBy("this") private long lastMissNanos;
 
-  @GuardedBy("this")
-  private boolean hasDeliverySinceMiss;
+  @GuardedBy("this") private boolean hasDeliverySinceMiss;
 
-  @GuardedBy("this")
-  private String example = ""; // empty while the check passes
+  @GuardedBy("this") private String example = ""; // empty while the check passes
 
-  @GuardedBy("this")
-  private long lastOverloadNanos;
+  @GuardedBy("this") private long lastOverloadNanos;
 
-  @GuardedBy("this")
-  private boolean isOverloadRepeated;
+  @GuardedBy("this") private boolean isOverloadRepeated;
 
   public MissedUpdateDetector(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
