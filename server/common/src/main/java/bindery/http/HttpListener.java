@@ -98,9 +98,19 @@ public final class HttpListener implements AutoCloseable {
     return (InetSocketAddress) listener.localAddress();
   }
 
-  /** Repeats a task on the event loop until the listener is closed. The task must not block. */
+  /**
+   * Repeats a task on the event loop until the listener is closed, even after the task has thrown.
+   * The task must not block.
+   */
   public void repeat(Duration interval, Runnable task) {
-    loops.scheduleWithFixedDelay(task, 0, interval.toNanos(), TimeUnit.NANOSECONDS);
+    var unused =
+        loops.schedule(
+            () -> {
+              repeat(interval, task);
+              task.run();
+            },
+            interval.toNanos(),
+            TimeUnit.NANOSECONDS);
   }
 
   /** Stops accepting connections, and leaves existing ones open. */
