@@ -41,8 +41,13 @@ import org.slf4j.LoggerFactory;
  * Each read adds the new leases. It changes a known lease only if dhcpd has started since the last
  * edit, and removes one only if the read was also complete.
  *
- * <p>A state file keeps the known leases across restarts of the feeder. Each line has a lease, the
- * client's DUID, and the host's address or {@code -}. Not thread-safe.
+ * <p>No client sends a message for these leases, so their CLT is the time at which the feeder has
+ * seen a change or dhcpd's start. A later CLT would replace the grants of another server, such as
+ * the Kea that has replaced dhcpd.
+ *
+ * <p>A state file keeps the known leases across restarts of the feeder. Its first line is the CLT,
+ * in seconds since 1970. Each further line has a lease, the client's DUID, and the host's address
+ * or {@code -}. Not thread-safe.
  */
 public final class FixedHosts {
   private static final Logger LOG = LoggerFactory.getLogger(FixedHosts.class);
@@ -57,9 +62,10 @@ public final class FixedHosts {
 
   private final Optional<Path> configFile;
   private final Optional<Path> stateFile;
-  private Map<String, Holder> leases; // by the text of the address or prefix
-  private Map<String, Holder> saved;
+  private Map<String, Holder> leases = Map.of(); // by the text of the address or prefix
   private long cltt;
+  private boolean needsNewCltt;
+  private boolean isSaved = true;
   private volatile List<Finding> findings = List.of();
 
   /** Identifies a host. One client can have a host on each link. */
@@ -74,8 +80,7 @@ public final class FixedHosts {
   public FixedHosts(Optional<Path> configFile, Optional<Path> stateFile) {
     this.configFile = configFile;
     this.stateFile = stateFile.filter(unused -> configFile.isPresent());
-    leases = this.stateFile.filter(Files::exists).map(FixedHosts::load).orElse(Map.of());
-    saved = leases;
+    this.stateFile.filter(Files::exists).ifPresent(this::load);
   }
 
   /** Returns the configuration of the packaged dhcpd, if this is its lease file. */
@@ -107,6 +112,9 @@ public final class FixedHosts {
       leases.forEach(next::putIfAbsent);
     }
     boolean hasRemoved = !next.keySet().containsAll(leases.keySet());
+    needsNewCltt |=
+        !next.equals(leases)
+            || (!next.isEmpty() && start.filter(time -> time.getEpochSecond() > cltt).isPresent());
     leases = next;
     long kept =
         next.entrySet().stream().filter(lease -> !configured.entrySet().contains(lease)).count();
@@ -123,6 +131,11 @@ public final class FixedHosts {
     notes.forEach(note -> LOG.info("event=fixed_hosts {}", note));
     findings = notes.stream().map(FixedHosts::toFinding).toList();
     return hasRemoved;
+  }
+
+  /** Gives the next entries a new CLT, because another feeder may have sent a later one. */
+  void renew() {
+    needsNewCltt = true;
   }
 
   /** Returns the notes of the last read. Thread-safe. */
@@ -220,7 +233,11 @@ public final class FixedHosts {
     // The updates are copies, because no client has sent a message. A copy wins only if it is
     // newer.
     long second = now.getEpochSecond();
-    cltt = Math.max(second, Math.min(cltt + 1, second + CLT_LEAD_SECONDS_MAX));
+    if (needsNewCltt || cltt > second + CLT_LEAD_SECONDS_MAX) {
+      cltt = Math.max(second, Math.min(cltt + 1, second + CLT_LEAD_SECONDS_MAX));
+      needsNewCltt = false;
+      isSaved = false;
+    }
     Map<Holder, Exchange.Builder> exchanges = new LinkedHashMap<>();
     leases.forEach(
         (lease, holder) ->
@@ -249,9 +266,9 @@ public final class FixedHosts {
         .build();
   }
 
-  /** Saves the known leases if they have changed. A failure is only logged. */
+  /** Saves the last {@link #entries} if they have changed. A failure is only logged. */
   void save() {
-    if (stateFile.isEmpty() || leases.equals(saved)) {
+    if (stateFile.isEmpty() || isSaved) {
       return;
     }
     String text =
@@ -263,8 +280,8 @@ public final class FixedHosts {
                             lease.getKey(), lease.getValue().client(), lease.getValue().address()))
             .collect(Collectors.joining());
     try {
-      DurableFiles.write(stateFile.get(), text);
-      saved = leases;
+      DurableFiles.write(stateFile.get(), cltt + "\n" + text);
+      isSaved = true;
     } catch (IOException e) {
       LOG.warn(
           "event=position_not_saved cannot save the fixed hosts: {}; feeding continues; check the space and permissions of the position file's directory",
@@ -272,10 +289,12 @@ public final class FixedHosts {
     }
   }
 
-  private static Map<String, Holder> load(Path file) {
+  private void load(Path file) {
     Map<String, Holder> loaded = new TreeMap<>();
     try (Stream<String> lines = Files.lines(file)) {
-      for (String line : lines.limit(DhcpdConfig.LEASES_MAX).toList()) {
+      List<String> content = lines.limit(DhcpdConfig.LEASES_MAX + 1).toList();
+      cltt = Long.parseLong(content.stream().findFirst().orElse(""));
+      for (String line : content.subList(1, content.size())) {
         String[] fields = line.split(" ", -1);
         if (fields.length != 3) {
           throw new IllegalArgumentException("expected three fields on each line");
@@ -289,6 +308,6 @@ public final class FixedHosts {
           file,
           e.getMessage());
     }
-    return loaded;
+    leases = loaded;
   }
 }

@@ -53,10 +53,13 @@ final class DhcpdLeaseJournalTest {
     }
   }
 
+  private FixedHosts loadHosts() {
+    return new FixedHosts(Optional.of(config), Optional.of(directory.resolve("position.hosts")));
+  }
+
   /** Creates the journal of a new run of the feeder. */
   private DhcpdLeaseJournal journal() {
-    FixedHosts hosts =
-        new FixedHosts(Optional.of(config), Optional.of(directory.resolve("position.hosts")));
+    FixedHosts hosts = loadHosts();
     DhcpdLeaseJournal journal =
         new DhcpdLeaseJournal(file, hosts, Duration.ZERO, Scheduler.system());
     findings = hosts::findings;
@@ -314,6 +317,43 @@ final class DhcpdLeaseJournalTest {
     assertThat(read(tail)).containsExactly("1 has 1");
   }
 
+  /** Returns the CLT that a starting feeder sends for the host, in seconds after {@link #now}. */
+  private long fixedCltt(int feederStart, int dhcpdStart) {
+    FixedHosts hosts = loadHosts();
+    hosts.refresh(Optional.of(now.plusSeconds(dhcpdStart)));
+    FeedEntry entry = hosts.entries(now.plusSeconds(feederStart)).get(0);
+    hosts.save();
+    return ((FeedEntry.Update) entry).exchange().getCltt() - now.getEpochSecond();
+  }
+
+  @Test
+  void host_keepsItsCltUntilDhcpdStartsOrTheHostsChange() {
+    configure(host(1, 1));
+    assertThat(fixedCltt(700, 600)).isEqualTo(700);
+    assertThat(fixedCltt(800, 600)).as("another server may have granted since").isEqualTo(700);
+    assertThat(fixedCltt(900, 850)).as("dhcpd has started").isEqualTo(900);
+
+    configure(host(2, 1));
+    assertThat(fixedCltt(1_000, 850)).as("another client").isEqualTo(1_000);
+    assertThat(fixedCltt(950, 850)).as("the clock was set back").isEqualTo(952);
+  }
+
+  @Test
+  void guestThatTakesOver_sendsItsHostsWithANewClt() throws Exception {
+    configure(host(1, 1));
+    assertThat(fixedCltt(-600, -700)).isEqualTo(-600);
+    DhcpdLeaseJournal journal = journal();
+    isGuest = true;
+    read(closedLater(journal.open()));
+    isGuest = false;
+
+    assertThat(closedLater(journal.open()).next())
+        .isInstanceOfSatisfying(
+            FeedEntry.Update.class,
+            host ->
+                assertThat(host.exchange().getCltt()).isGreaterThanOrEqualTo(now.getEpochSecond()));
+  }
+
   @Test
   void guest_feedsNoHosts() throws Exception {
     configure(host(1, 1));
@@ -326,10 +366,10 @@ final class DhcpdLeaseJournalTest {
   @Test
   void damagedStateFile_isReplaced() throws Exception {
     configure(host(1, 1));
-    Files.writeString(directory.resolve("position.hosts"), "3fff:2::/56 00\n");
+    Files.writeString(directory.resolve("position.hosts"), "1800000000\n3fff:2::/56 00\n");
 
     assertThat(read(open())).containsExactly("1 has 1");
-    assertThat(directory.resolve("position.hosts")).content().startsWith("3fff:1::/56 ");
+    assertThat(directory.resolve("position.hosts")).content().contains("3fff:1::/56 ");
   }
 
   @Test
