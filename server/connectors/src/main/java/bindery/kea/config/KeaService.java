@@ -29,8 +29,7 @@ final class KeaService {
 
   /** Queries systemd once after each start of Kea, unless the feeder has the variable itself. */
   void update(KeaPaths paths, Path configFile) throws InterruptedException {
-    if (!paths.usesDataDirectoryVariable()
-        || paths.environment().containsKey(KeaPaths.DATA_DIRECTORY_VARIABLE)) {
+    if (!paths.assumesDataDirectory()) {
       return;
     }
     long loadedMillis = paths.loadedMillis(configFile);

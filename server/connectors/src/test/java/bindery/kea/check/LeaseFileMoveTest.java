@@ -150,6 +150,25 @@ final class LeaseFileMoveTest {
     assertThat(names(checker(true))).isEqualTo(fails ? List.of("lease-file") : List.of());
   }
 
+  private boolean isStillInUse(Path last) throws InterruptedException {
+    return LeaseFileChecks.isStillInUse(
+        last, monitor().poll().settings().orElseThrow(), environment);
+  }
+
+  @Test
+  void fileOfTheLastRun_isKeptOnlyWhileNothingShowsKeasDirectory() throws Exception {
+    Path last = write("disk/" + LEASES, 60);
+    assertThat(isStillInUse(last)).as("the feeder has the variable").isFalse();
+
+    environment.remove("KEA_DHCP_DATA_DIR");
+    assertThat(isStillInUse(last)).isTrue();
+    assertThat(isStillInUse(write("disk/other.csv", 60))).as("another name").isFalse();
+    assertThat(isStillInUse(directory.resolve("gone/" + LEASES))).as("deleted").isFalse();
+
+    setServiceEnvironment("KEA_DHCP_DATA_DIR=" + directory);
+    assertThat(isStillInUse(last)).as("Kea's service has the variable").isFalse();
+  }
+
   /** Installs a systemctl that prints the properties of two services. */
   private void setServiceEnvironment(String assignments) throws IOException {
     environment.remove("KEA_DHCP_DATA_DIR");
