@@ -18,6 +18,7 @@ import com.google.common.base.Throwables;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** Imports a copy as {@code bindery feed kea-csv FILE} does in a script, without its summary. */
 final class FileImport {
@@ -71,9 +72,10 @@ final class FileImport {
     } catch (ClassNotFoundException e) {
       return id; // release 1.0.0 checks nothing
     } catch (InvocationTargetException e) {
-      Throwables.throwIfInstanceOf(e.getCause(), ApiException.class);
-      Throwables.throwIfInstanceOf(e.getCause(), InterruptedException.class);
-      Throwables.throwIfUnchecked(e.getCause());
+      Throwable cause = Objects.requireNonNull(e.getCause());
+      Throwables.throwIfInstanceOf(cause, ApiException.class);
+      Throwables.throwIfInstanceOf(cause, InterruptedException.class);
+      Throwables.throwIfUnchecked(cause);
       throw new IllegalStateException(e);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("CopyImport.admit has changed", e);
