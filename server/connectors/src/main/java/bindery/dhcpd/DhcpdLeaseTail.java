@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * repeats known leases. A file that is truncated or overwritten in place is also a gap.
  *
  * <p>Each rewrite begins with the server's DUID, if dhcpd has one. A starting dhcpd writes the DUID
- * again after the rewrite. That tells a start from the hourly rewrite.
+ * again after the rewrite. That distinguishes a start from the hourly rewrite.
  *
  * <p>Holds one declaration and two open files. Not thread-safe; the caller closes it.
  */
