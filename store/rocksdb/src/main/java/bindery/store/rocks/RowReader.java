@@ -2,6 +2,7 @@ package bindery.store.rocks;
 
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
+import bindery.store.model.LevelRules;
 import bindery.store.model.Topology;
 import bindery.store.row.BindingKey;
 import bindery.store.row.ColumnFamily;
@@ -44,6 +45,11 @@ public final class RowReader {
 
   public byte @Nullable [] get(MetaKey key) {
     return get(ColumnFamily.META, key.toBytes());
+  }
+
+  /** Returns the rules of the stored level. It reads a row, so call it once for each log entry. */
+  public LevelRules rules() {
+    return new LevelRules(MetaRowCodec.readNumber(this, MetaKey.LEVEL));
   }
 
   public Topology topology() {
