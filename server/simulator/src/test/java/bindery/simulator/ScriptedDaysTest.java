@@ -7,6 +7,7 @@ import bindery.simulator.day.DayRunner;
 import bindery.simulator.judge.Score;
 import bindery.simulator.judge.Scores;
 import bindery.simulator.judge.Story;
+import bindery.store.BindingStore;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -317,11 +318,14 @@ final class ScriptedDaysTest {
   }
 
   @Test
-  void finalize_withOnlyOneLevel_changesNoScore() {
-    String failure = "120 power-off A 600";
+  void finalize_raisesTheLevelWithoutAWarning() {
+    Scores scores = play("kea-csv", "0 finalize 600");
 
-    assertThat(play("kea-csv", "0 finalize 600; " + failure).toString())
-        .isEqualTo(play("kea-csv", failure).toString());
+    assertThat(text())
+        .contains(
+            "from level %s to level %s"
+                .formatted(BindingStore.LEVEL_MIN, BindingStore.LEVEL_SUPPORTED));
+    assertThat(scores.minutes().keySet()).as(text()).isSubsetOf(Score.UNKNOWN);
   }
 
   @ParameterizedTest

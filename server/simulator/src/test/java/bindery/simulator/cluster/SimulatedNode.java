@@ -56,19 +56,26 @@ public final class SimulatedNode implements AutoCloseable {
     return String.format(Locale.ROOT, "%016d", number).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /** Creates the cluster. */
-  public void bootstrap() {
+  /** Creates the cluster at a level. */
+  public void bootstrap(int level) {
     Identity.Builder identity =
         Identity.newBuilder()
             .setCluster(CLUSTER)
             .setDuid(ByteString.fromHex("00030001020000fffffe"))
             .setIncarnation(ByteString.copyFrom(incarnation(0)));
-    int level = BindingStore.LEVEL_SUPPORTED;
-    SetCluster.Builder bootstrap = SetCluster.newBuilder().setLevel(level).setIdentity(identity);
-    execute(Command.newBuilder().setLevel(level).setSetCluster(bootstrap))
+    setCluster(SetCluster.newBuilder().setLevel(level).setIdentity(identity));
+  }
+
+  /** Commits what {@code bindery upgrade finalize} does. */
+  public void finalizeUpgrade() {
+    setCluster(SetCluster.newBuilder().setLevel(BindingStore.LEVEL_SUPPORTED));
+  }
+
+  private void setCluster(SetCluster.Builder change) {
+    execute(Command.newBuilder().setLevel(change.getLevel()).setSetCluster(change))
         .ifPresent(
             reason -> {
-              throw new IllegalStateException("cannot create the cluster: " + reason);
+              throw new IllegalStateException("cannot set the level: " + reason);
             });
   }
 
@@ -112,6 +119,12 @@ public final class SimulatedNode implements AutoCloseable {
     }
     Result result = process.replica().apply(command.build());
     return result.hasRefusal() ? Optional.of(result.getRefusal().getMessage()) : Optional.empty();
+  }
+
+  public int level() {
+    try (StoreView view = view()) {
+      return view.level();
+    }
   }
 
   /** Does the leader's periodic work, such as the steps of a sweep. */

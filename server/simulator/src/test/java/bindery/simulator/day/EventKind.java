@@ -334,13 +334,11 @@ public enum EventKind {
       "the operator adds a link to %s, and its clients arrive",
       (site, event) -> site.operator().addSubnet(event.has("all-hosts")),
       Choice.of("all-hosts=Kea on both hosts", "serving-host=the Kea of router 1")),
-  // Has no effect while the program runs only one level. Without its random draws, each seed would
-  // give another day.
   FINALIZE(
       AT_START,
       ALL,
-      "the cluster already has the newest level, so there is no upgrade to finalize",
-      (site, event) -> {},
+      "the cluster has the level of the last release. The operator will run bindery upgrade finalize %s",
+      (site, event) -> site.delayFinalize(event.number(0)),
       Choice.delay(600, 120, 1_200, 2_400)),
   IMPORT(
       TROUBLE,

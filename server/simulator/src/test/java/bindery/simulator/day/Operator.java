@@ -233,6 +233,20 @@ final class Operator {
         });
   }
 
+  /** Raises the level. If the cluster is down, the operator tries again in the next tick. */
+  void finalizeUpgrade() {
+    if (site.node().isUp()) {
+      site.story().addEvent("The operator runs bindery upgrade finalize");
+      int before = site.node().level();
+      site.node().finalizeUpgrade();
+      site.story()
+          .addReaction(
+              "The cluster goes from level " + before + " to level " + site.node().level());
+    } else {
+      agenda.after(Day.TICK, this::finalizeUpgrade);
+    }
+  }
+
   private void execute(Command.Builder command) {
     site.node()
         .execute(command)

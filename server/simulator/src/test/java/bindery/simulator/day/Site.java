@@ -7,6 +7,7 @@ import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.KeaModelClient;
 import bindery.simulator.kea.KeaPair;
 import bindery.simulator.time.EventLoop;
+import bindery.store.BindingStore;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -26,6 +27,8 @@ import java.util.function.LongSupplier;
 final class Site {
   static final int INITIAL_LINKS = 2;
 
+  private static final int RELEASED_LEVEL = 11;
+
   private final Day day;
   private final Path directory;
   private final EventLoop loop;
@@ -42,6 +45,7 @@ final class Site {
   private final PlannedJobs jobs;
   private final Failures failures;
   private final Optional<KeaPair> pair;
+  private int level = BindingStore.LEVEL_SUPPORTED;
   private int firstFeederDelay;
   private long randomNumbers;
 
@@ -193,9 +197,20 @@ final class Site {
     firstFeederDelay = seconds;
   }
 
+  /**
+   * Makes the cluster have the last release's level for this time. Call it before {@link #start}.
+   * It has no effect with that release's own package.
+   */
+  void delayFinalize(int seconds) {
+    if (level > RELEASED_LEVEL) {
+      level = RELEASED_LEVEL;
+      agenda.after(seconds, operator::finalizeUpgrade);
+    }
+  }
+
   /** Starts the cluster, Kea and the feeders. */
   void start() {
-    node.bootstrap();
+    node.bootstrap(level);
     hostA.enableKea();
     agenda.after(firstFeederDelay, this::installFirstFeeder);
     if (pair.isPresent()) {
