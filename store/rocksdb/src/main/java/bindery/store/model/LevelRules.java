@@ -18,6 +18,28 @@ public record LevelRules(long level) {
     return level >= 12;
   }
 
+  /** The record of a former owner lists no link with fewer than three clients that must renew. */
+  public boolean omitsSmallLinksOfFormerOwner() {
+    return level >= 12;
+  }
+
+  /** An end does not dispute a grant that a faster feeder has reported since. */
+  public boolean ignoresLateEndOfOtherFeeder() {
+    return level >= 12;
+  }
+
+  /**
+   * A following feeder's resync that omits all live leases needs approval, however few they are.
+   */
+  public boolean holdsSweepOfAllLeases() {
+    return level >= 12;
+  }
+
+  /** A step of a server's clock records the former offset, by which earlier grants then expire. */
+  public boolean keepsClockOffsetBeforeStep() {
+    return level >= 12;
+  }
+
   /** Each source has its own row of gaps, with its own limit. */
   public boolean keepsGapsForEachSource() {
     return level >= 12;

@@ -16,13 +16,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers which links had almost no clients when a host lost its feeder's name. The last client
- * of such a link may have left, so no warning must wait for a grant there.
+ * Remembers which links had almost no clients when a host lost its feeder's name at level 11. The
+ * last client of such a link may have left, so no warning must wait for a grant there. From level
+ * 12 on, a takeover stores no such link ({@link ServedLinks}).
  *
  * <p>The links are counted at the takeover, because a large link looks the same once its leases are
- * purged. No row has room for the result, and a new field needs a new cluster level. So each node
- * keeps it in a file beside its database, with one line for each guest: its feeder id, and the ids
- * of its small links.
+ * purged. No row of level 11 has room for the result. So each node keeps it in a file beside its
+ * database, with one line for each guest: its feeder id, and the ids of its small links.
  *
  * <p>Only warnings read the result. A snapshot does not contain the file, so a node that has
  * installed one waits for every link. The apply thread writes; any thread may read.
@@ -35,7 +35,8 @@ public final class SmallLinks {
 
   private final Path file;
 
-  @GuardedBy("this") private final NavigableMap<Integer, List<Integer>> byGuest = new TreeMap<>();
+  @GuardedBy("this")
+  private final NavigableMap<Integer, List<Integer>> byGuest = new TreeMap<>();
 
   private SmallLinks(Path file) {
     this.file = file;

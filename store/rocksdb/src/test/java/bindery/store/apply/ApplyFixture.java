@@ -93,21 +93,32 @@ public final class ApplyFixture implements AutoCloseable {
   }
 
   public ApplyFixture(Path directory, JobLimits limits) {
-    // Tests skip days without the entries that a running cluster would log meanwhile.
-    this(
-        directory,
-        new LogEntryApplier(
-            limits, EntryLimits.STANDARD, new ClockGuard(Duration.ofDays(100_000))));
+    this(directory, applierWith(limits));
   }
 
   public ApplyFixture(Path directory, LogEntryApplier applier) {
+    this(directory, applier, BindingStore.LEVEL_SUPPORTED);
+  }
+
+  private ApplyFixture(Path directory, LogEntryApplier applier, int level) {
     this.directory = directory;
     this.applier = applier;
     store = BindingStore.open(directory, SMALL, applier);
     index = Math.max(0, store.applied().index());
     if (index == 0) {
-      apply(level(BindingStore.LEVEL_SUPPORTED));
+      apply(level(level));
     }
+  }
+
+  /** Creates a store whose cluster begins at this level. */
+  public static ApplyFixture atLevel(Path directory, int level) {
+    return new ApplyFixture(directory, applierWith(JobLimits.STANDARD), level);
+  }
+
+  private static LogEntryApplier applierWith(JobLimits limits) {
+    // Tests skip days without the entries that a running cluster would log meanwhile.
+    return new LogEntryApplier(
+        limits, EntryLimits.STANDARD, new ClockGuard(Duration.ofDays(100_000)));
   }
 
   /** Closes the store and opens it again, which discards everything that is only in memory. */

@@ -31,8 +31,12 @@ public final class TwoHosts implements AutoCloseable {
   public final Feed owner;
 
   public TwoHosts(Path directory) {
-    store = new ApplyFixture(directory);
+    this(new ApplyFixture(directory));
+  }
 
+  /** Takes an empty store, and closes it later. */
+  public TwoHosts(ApplyFixture store) {
+    this.store = store;
     owner = store.feed(session("a"));
     resync(owner, 0, 1, 2, 3);
     owner.send(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());

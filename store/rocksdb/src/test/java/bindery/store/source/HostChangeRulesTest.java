@@ -84,7 +84,9 @@ final class HostChangeRulesTest {
   }
 
   @Test
-  void formerOwner_staysUntilTheNewOneHasServedEachLinkWithLeases() {
+  void formerOwner_staysUntilTheNewOneHasServedEachLinkWithThreeClients() {
+    hosts.owner.send(put(5, NOW).linkAddress("2001:db8:2::1"));
+    hosts.owner.send(put(6, NOW).linkAddress("2001:db8:2::1"));
     Feed next = start(SECOND);
     next.send(BEGIN_SYNC);
     next.send(onSecondLink(NOW + 1));
