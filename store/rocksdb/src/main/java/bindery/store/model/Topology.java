@@ -177,6 +177,13 @@ public final class Topology {
     return found;
   }
 
+  /** Returns true if several links have exactly this pool, or else this prefix or alias. */
+  public boolean isOnSeveralLinks(Ipv6Prefix range, boolean isPool) {
+    PrefixTable.Match<Link> match =
+        (isPool ? ranges().pools : ranges().prefixes).longestMatch(range);
+    return match.length() == range.length() && unique(match.values()).isEmpty();
+  }
+
   public boolean hasInterfaceIds() {
     return !names().byInterfaceId.isEmpty();
   }

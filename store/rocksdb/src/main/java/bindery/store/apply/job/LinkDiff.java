@@ -1,14 +1,14 @@
 package bindery.store.apply.job;
 
 import bindery.log.v1.Link;
-import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
+import bindery.store.apply.job.LinkPartIndex.Search;
 import bindery.store.model.Topology;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Classifies the parts that one link change adds and removes by their effect on {@code
@@ -27,16 +27,27 @@ final class LinkDiff {
   // every search must find is indexed under this id.
   static final int ANY_LINK = -1;
 
-  private final Set<LinkPart> shared = new HashSet<>();
-  private final LinkPartIndex ambiguous = new LinkPartIndex();
+  private final Topology before;
+  private final Topology after;
   private final LinkPartIndex revoked = new LinkPartIndex();
   private final LinkPartIndex attracting = new LinkPartIndex();
   private final Map<Integer, Set<LinkPart>> removed = new HashMap<>();
+  // The parts of both indexes.
+  private final List<LinkPart> effective = new ArrayList<>();
+  private @Nullable LinkPartIndex ambiguous;
 
   LinkDiff(Topology before, Topology after, Set<Integer> changed) {
-    Set<LinkPart> repeatedBefore = findRepeatedRanges(before);
-    findRepeatedRanges(after).stream().filter(repeatedBefore::contains).forEach(shared::add);
-    LinkPartIndex former = indexNearChanges(before, after, changed);
+    this.before = before;
+    this.after = after;
+    List<LinkPart> added = new ArrayList<>();
+    for (int link : changed) {
+      Set<LinkPart> parts = LinkPart.of(after, link);
+      parts.removeAll(LinkPart.of(before, link));
+      added.addAll(withoutShared(parts));
+    }
+    LinkPartIndex former =
+        LinkPartIndex.near(
+            before, List.of(new Search(ANY_LINK, added, false, false)), range -> true);
     for (int link : changed) {
       Set<LinkPart> oldParts = LinkPart.of(before, link);
       Set<LinkPart> newParts = LinkPart.of(after, link);
@@ -44,6 +55,7 @@ final class LinkDiff {
       // LinkResolver uses their other parts to choose one.
       for (LinkPart part : withoutShared(newParts)) {
         attracting.add(link, part);
+        effective.add(part);
         if (!oldParts.contains(part)
             && part instanceof LinkPart.Range range
             && former.isInsideOtherLink(link, range.prefix())) {
@@ -53,44 +65,25 @@ final class LinkDiff {
       oldParts.removeAll(newParts);
       removed.put(link, oldParts);
     }
-    removedParts().forEach(part -> revoked.add(ANY_LINK, part));
-  }
-
-  private Set<LinkPart> findRepeatedRanges(Topology topology) {
-    Set<LinkPart> seen = new HashSet<>();
-    Set<LinkPart> repeated = new HashSet<>();
-    for (Link link : topology.links()) {
-      for (LinkPart part : LinkPart.of(topology, link.getId())) {
-        if (part instanceof LinkPart.Range && !seen.add(part) && repeated.add(part)) {
-          ambiguous.add(ANY_LINK, part);
-        }
-      }
+    for (LinkPart part : removedParts()) {
+      revoked.add(ANY_LINK, part);
+      effective.add(part);
     }
-    return repeated;
   }
 
-  /** Indexes only the former ranges that overlap a changed link, which are usually few. */
-  private static LinkPartIndex indexNearChanges(
-      Topology before, Topology after, Set<Integer> changed) {
-    PrefixCover near =
-        new PrefixCover(
-            changed.stream()
-                .flatMap(id -> after.byId(id).stream())
-                .flatMap(link -> Topology.rangesOf(link).stream())
-                .toList());
-    LinkPartIndex index = new LinkPartIndex();
-    for (Link link : before.links()) {
-      for (Ipv6Prefix range : Topology.rangesOf(link)) {
-        if (near.overlapping(range) != null) {
-          index.add(link.getId(), new LinkPart.Range(range, false));
-        }
-      }
-    }
-    return index;
+  boolean isShared(LinkPart part) {
+    return part instanceof LinkPart.Range range
+        && before.isOnSeveralLinks(range.prefix(), range.isPool())
+        && after.isOnSeveralLinks(range.prefix(), range.isPool());
   }
 
-  List<LinkPart> withoutShared(Set<LinkPart> parts) {
-    return parts.stream().filter(part -> !shared.contains(part)).toList();
+  private List<LinkPart> withoutShared(Set<LinkPart> parts) {
+    return parts.stream().filter(part -> !isShared(part)).toList();
+  }
+
+  /** Returns the former links whose definitions match a revoked or attracting part. */
+  Set<Integer> linksNearChange() {
+    return LinkPartIndex.linksMatching(before, effective);
   }
 
   Set<LinkPart> removedFrom(int link) {
@@ -99,7 +92,22 @@ final class LinkDiff {
 
   /** Returns the ranges that are on several links before or after the change. */
   LinkPartIndex ambiguous() {
+    if (ambiguous == null) { // few changes need it
+      ambiguous = new LinkPartIndex();
+      addRepeatedRanges(before, ambiguous);
+      addRepeatedRanges(after, ambiguous);
+    }
     return ambiguous;
+  }
+
+  private static void addRepeatedRanges(Topology topology, LinkPartIndex index) {
+    for (Link link : topology.links()) {
+      for (LinkPart.Range range : LinkPart.rangesOf(link)) {
+        if (topology.isOnSeveralLinks(range.prefix(), range.isPool())) {
+          index.add(ANY_LINK, range);
+        }
+      }
+    }
   }
 
   /** Returns the parts that were removed from any link, without the shared ones. */

@@ -28,14 +28,25 @@ sealed interface LinkPart {
     Link link = topology.byId(id).orElse(null);
     if (link != null) {
       parts.add(new Name(link.getName()));
-      link.getPrefixesList().forEach(prefix -> parts.add(new Range(Topology.of(prefix), false)));
-      link.getPoolsList().forEach(pool -> parts.add(new Range(Topology.of(pool), true)));
-      link.getAliasesList()
-          .forEach(alias -> parts.add(new Range(Topology.host(Topology.of(alias)), false)));
+      parts.addAll(rangesOf(link));
       link.getSubnetsList().forEach(subnet -> parts.add(new Subnet(subnet)));
       link.getInterfaceIdsList().forEach(port -> parts.add(new InterfaceId(port)));
     }
     return parts;
+  }
+
+  static List<Range> rangesOf(Link link) {
+    List<Range> ranges = new ArrayList<>();
+    for (int i = 0; i < link.getPrefixesCount(); i++) {
+      ranges.add(new Range(Topology.of(link.getPrefixes(i)), false));
+    }
+    for (int i = 0; i < link.getPoolsCount(); i++) {
+      ranges.add(new Range(Topology.of(link.getPools(i)), true));
+    }
+    for (int i = 0; i < link.getAliasesCount(); i++) {
+      ranges.add(new Range(Topology.host(Topology.of(link.getAliases(i))), false));
+    }
+    return ranges;
   }
 
   /** Converts a link's outliers to parts, so that they can be compared with other links' parts. */

@@ -1,9 +1,15 @@
 package bindery.store.apply.job;
 
+import bindery.log.v1.Link;
+import bindery.log.v1.SourceSubnet;
 import bindery.model.Ipv6Prefix;
+import bindery.model.PrefixCover;
+import bindery.store.model.Topology;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -50,6 +56,63 @@ final class LinkPartIndex {
       unreported.stream().filter(link -> link != except).forEach(result::add);
       unreported.removeIf(link -> link != except);
     }
+  }
+
+  /**
+   * Indexes only the parts that these searches can match, which are usually few. Any other part
+   * costs one lookup.
+   *
+   * @param includesRange selects the ranges to index
+   */
+  static LinkPartIndex near(
+      Topology topology, List<Search> searches, Predicate<LinkPart.Range> includesRange) {
+    List<Ipv6Prefix> ranges = new ArrayList<>();
+    Set<SourceSubnet> subnets = new HashSet<>();
+    LinkPartIndex index = new LinkPartIndex();
+    for (Search search : searches) {
+      for (LinkPart part : search.parts()) {
+        if (part instanceof LinkPart.Range range) {
+          ranges.add(range.prefix());
+        } else if (part instanceof LinkPart.Subnet subnet) {
+          subnets.add(subnet.id());
+        } else if (part instanceof LinkPart.Name name) {
+          topology.byName(name.name()).ifPresent(link -> index.add(link.getId(), name));
+        }
+      }
+    }
+    PrefixCover cover = new PrefixCover(ranges);
+    boolean anything = searches.stream().anyMatch(Search::anything);
+    boolean anyInterfaceId = searches.stream().anyMatch(Search::anyInterfaceId);
+    for (Link link : topology.links()) {
+      int id = link.getId();
+      if (anything) {
+        index.all.add(id);
+      }
+      if (anyInterfaceId && link.getInterfaceIdsCount() > 0) {
+        index.withInterfaceId.add(id);
+      }
+      for (int i = 0; !subnets.isEmpty() && i < link.getSubnetsCount(); i++) {
+        if (subnets.contains(link.getSubnets(i))) {
+          index.add(id, new LinkPart.Subnet(link.getSubnets(i)));
+        }
+      }
+      if (!cover.isEmpty()) {
+        for (LinkPart.Range range : LinkPart.rangesOf(link)) {
+          if (cover.overlapping(range.prefix()) != null && includesRange.test(range)) {
+            index.add(id, range);
+          }
+        }
+      }
+    }
+    return index;
+  }
+
+  /** Returns the links that have a part which matches one of these, in ascending order. */
+  static Set<Integer> linksMatching(Topology topology, Collection<LinkPart> parts) {
+    Search search = new Search(LinkDiff.ANY_LINK, parts, false, false);
+    Set<Integer> links = new TreeSet<>();
+    near(topology, List.of(search), range -> true).report(search, links);
+    return links;
   }
 
   void add(int link, LinkPart part) {

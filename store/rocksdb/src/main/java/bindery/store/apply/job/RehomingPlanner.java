@@ -1,13 +1,10 @@
 package bindery.store.apply.job;
 
 import bindery.log.v1.Job;
-import bindery.log.v1.Link;
 import bindery.log.v1.Outliers;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.Rehome;
 import bindery.model.Ipv6Address;
-import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
 import bindery.store.apply.job.LinkPartIndex.Search;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.OutlierSummary;
@@ -77,7 +74,13 @@ final class RehomingPlanner {
     Set<Integer> links = new TreeSet<>(outliers.keySet());
     links.add(LinkResolver.NO_LINK);
     links.addAll(RehomingJobs.changedLinks(pending));
-    before.links().forEach(link -> links.add(link.getId()));
+    if (isUpgrading) {
+      before.links().forEach(link -> links.add(link.getId()));
+    } else {
+      // No other link can lose a lease: its definition describes them all.
+      changed.stream().filter(link -> before.byId(link).isPresent()).forEach(links::add);
+      links.addAll(diff.linksNearChange());
+    }
     for (int link : links) {
       planLink(
           link, isUpgrading ? UNKNOWN : outliers.getOrDefault(link, Outliers.getDefaultInstance()));
@@ -164,14 +167,10 @@ final class RehomingPlanner {
     if (fallbacks.isEmpty()) {
       return;
     }
-    LinkPartIndex index = new LinkPartIndex();
-    for (Link link : after.links()) {
-      diff.withoutShared(LinkPart.of(after, link.getId()))
-          .forEach(part -> index.add(link.getId(), part));
-    }
-    fallbacks.forEach(search -> index.report(search, waiting));
     // A removed range may have hidden a shorter one, or tied with an equal one.
-    index.report(new Search(LinkDiff.ANY_LINK, diff.removedParts(), false, false), waiting);
+    fallbacks.add(new Search(LinkDiff.ANY_LINK, diff.removedParts(), false, false));
+    LinkPartIndex index = LinkPartIndex.near(after, fallbacks, range -> !diff.isShared(range));
+    fallbacks.forEach(search -> index.report(search, waiting));
   }
 
   /**
@@ -182,7 +181,7 @@ final class RehomingPlanner {
     if (rebuilt.isEmpty()) {
       return;
     }
-    List<Ipv6Prefix> relays = new ArrayList<>();
+    List<LinkPart> relays = new ArrayList<>();
     overlay
         .relayLinks()
         .removeLinks(
@@ -198,15 +197,10 @@ final class RehomingPlanner {
           .edit(link)
           .toProto()
           .getRelaysList()
-          .forEach(range -> relays.add(Topology.of(range)));
+          .forEach(range -> relays.add(new LinkPart.Range(Topology.of(range), false)));
     }
     waiting.add(LinkResolver.NO_LINK);
-    PrefixCover cover = new PrefixCover(relays);
-    for (Link link : after.links()) {
-      if (Topology.rangesOf(link).stream().anyMatch(range -> cover.overlapping(range) != null)) {
-        waiting.add(link.getId());
-      }
-    }
+    waiting.addAll(LinkPartIndex.linksMatching(after, relays));
   }
 
   private static boolean hasSubnets(Topology topology, int link) {
