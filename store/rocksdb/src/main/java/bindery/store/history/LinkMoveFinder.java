@@ -7,7 +7,6 @@ import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.LeaseTimeline.Unknown;
 import bindery.store.rocks.RowIterator;
 import bindery.store.rocks.RowReader;
-import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
@@ -38,12 +37,16 @@ final class LinkMoveFinder {
   private static final int BINDINGS_MAX = 8;
   private static final int RECORDS_PER_LEASE_MAX = 16;
   private static final int RECORDS_MAX = 20_000;
+  // A client with thousands of leases on each of two links would need millions.
+  private static final int SEEKS_MAX = 50_000;
 
   private final RowReader reader;
+  private final BindingCache bindings;
   private final SourceClocks clocks;
   private final BiFunction<HistoryEntry, LeaseKey, List<Period>> recorded;
   private final long now;
   private int recordsRead;
+  private int seeks;
 
   /**
    * Reads from a snapshot that the caller holds.
@@ -52,10 +55,12 @@ final class LinkMoveFinder {
    */
   LinkMoveFinder(
       RowReader reader,
+      BindingCache bindings,
       SourceClocks clocks,
       BiFunction<HistoryEntry, LeaseKey, List<Period>> recorded,
       long now) {
     this.reader = reader;
+    this.bindings = bindings;
     this.clocks = clocks;
     this.recorded = recorded;
     this.now = now;
@@ -100,8 +105,7 @@ final class LinkMoveFinder {
 
   /** Returns the starts of a binding's periods after the last exchange of this one. */
   private LongStream arrivals(Period period, BindingKey key) {
-    byte[] row = reader.get(ColumnFamily.BINDING, key.toBytes());
-    BindingRecord binding = row == null ? new BindingRecord(key) : BindingCodec.decode(key, row);
+    BindingRecord binding = bindings.get(key);
     if (areOfTwoInterfaces(period.hardwareAddress(), binding.hardwareAddress())) {
       return LongStream.empty();
     }
@@ -119,6 +123,10 @@ final class LinkMoveFinder {
 
   // The client may have dialed again since its move, and got the same lease.
   private long firstStart(Period period, LeaseRecord lease) {
+    if (seeks == SEEKS_MAX) {
+      return lease.since();
+    }
+    seeks++;
     try (RowIterator index =
         HistoryIndex.rows(reader, HistoryKeys.INDEX_ROWS, lease.key(), period.cltt() + 1)) {
       for (int i = 0; i < RECORDS_PER_LEASE_MAX && recordsRead < RECORDS_MAX && index.next(); i++) {
