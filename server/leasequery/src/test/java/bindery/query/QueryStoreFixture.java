@@ -68,12 +68,16 @@ public final class QueryStoreFixture implements AutoCloseable {
 
   /** Gives the store a cluster identity and the newest level. */
   public QueryStoreFixture bootstrap() {
+    return bootstrap(BindingStore.LEVEL_SUPPORTED);
+  }
+
+  private QueryStoreFixture bootstrap(int level) {
     var unused =
         apply(
             Command.newBuilder()
                 .setSetCluster(
                     SetCluster.newBuilder()
-                        .setLevel(BindingStore.LEVEL_SUPPORTED)
+                        .setLevel(level)
                         .setIdentity(
                             Identity.newBuilder()
                                 .setCluster("test")
@@ -98,6 +102,15 @@ public final class QueryStoreFixture implements AutoCloseable {
   /** Opens a bootstrapped store with one feeder session. */
   public static QueryStoreFixture open(Path directory) {
     return neverFed(directory).openSession();
+  }
+
+  public static QueryStoreFixture open(Path directory, int level) {
+    return withoutIdentity(directory).bootstrap(level).openSession();
+  }
+
+  /** Raises the cluster level, as {@code upgrade finalize} does. */
+  public void setLevel(int level) {
+    apply(Command.newBuilder().setSetCluster(SetCluster.newBuilder().setLevel(level)));
   }
 
   private QueryStoreFixture openSession() {

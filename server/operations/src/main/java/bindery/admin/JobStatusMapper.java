@@ -55,6 +55,7 @@ public final class JobStatusMapper {
       case REHOME -> JobStatus.Kind.REHOME;
       case SWEEP -> kind(job.getSweep().getPhase());
       case REMOVAL -> JobStatus.Kind.REMOVAL;
+      case INDEXING -> JobStatus.Kind.INDEXING;
       case KIND_NOT_SET -> JobStatus.Kind.KIND_UNSPECIFIED;
     };
   }

@@ -92,8 +92,7 @@ final class LeaseBatcher {
     if (!binding.key().equals(lastBinding)) {
       lastBinding = binding.key();
       lastHolder =
-          ClientIdentifiers.of(binding)
-              .format(binding.relayIds(), binding.remoteIds())
+          HolderFormatter.format(binding.identifiers(), binding.relayIds())
               .setLink(snapshot.linkName(binding.key().link()))
               .build();
     }

@@ -1,7 +1,6 @@
 package bindery.lookup;
 
-import bindery.base.Plural;
-import bindery.model.DhcpTime;
+import bindery.store.StoreView;
 import bindery.store.scan.BindingCensus;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
@@ -26,7 +25,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Implements the calls of lookup.proto without a transport, and writes each to the audit log.
@@ -51,6 +49,7 @@ public final class LeaseLookup implements AutoCloseable {
   private final LookupContext context;
   private final LookupLimits limits;
   private final BindingCounter counter;
+  private final MissingRelayDataWarning missingRelayData;
   private volatile boolean isClosed;
 
   // The requestors of a relay list are known only when they are already in memory. So a list
@@ -67,6 +66,7 @@ public final class LeaseLookup implements AutoCloseable {
     counter =
         new BindingCounter(
             context, limits.scans, () -> newPacer(SEARCH_TIMEOUT, () -> false, progress -> {}));
+    missingRelayData = new MissingRelayDataWarning(context, counter);
   }
 
   /** Finds the leases that match any interpretation of the request's value, each once. */
@@ -77,8 +77,8 @@ public final class LeaseLookup implements AutoCloseable {
   /**
    * Finds the matching leases.
    *
-   * @param waitsForCount true if even a search that reads only indexes must wait for a recent count
-   *     of the leases without relay data, because the caller derives a verdict from that warning
+   * @param waitsForCount true if the caller derives a verdict from the warning about leases without
+   *     relay data. Without a search index, any search then waits for a recent count
    */
   public void find(
       FindLeasesRequest request,
@@ -100,7 +100,8 @@ public final class LeaseLookup implements AutoCloseable {
               LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
           Found found =
               read(
-                  search.needsScan() ? limits.scans : null,
+                  limits.scans,
+                  search.needsScan(),
                   pacer,
                   snapshot -> {
                     pacer.expectRows(search.needsScan() ? snapshot.view().bindingsEstimate() : 0);
@@ -122,47 +123,13 @@ public final class LeaseLookup implements AutoCloseable {
                     return new Found(matches, leases.summary(snapshot));
                   });
           boolean mayScan = search.needsScan() || waitsForCount;
-          warnOfMissingRelayData(search, found.matches(), found.summary(), mayScan, pacer);
+          missingRelayData.addTo(found.summary(), search, found.matches(), mayScan, pacer);
           leases.addOutcome(found.matches().descriptions(), last);
           leases.finish(found.summary());
         });
   }
 
   private record Found(SearchMatches matches, LookupSummary.Builder summary) {}
-
-  // The count can take a permit, so the caller must hold none.
-  private void warnOfMissingRelayData(
-      LeaseSearch search,
-      SearchMatches matches,
-      LookupSummary.Builder summary,
-      boolean mayScan,
-      ScanPacer pacer) {
-    if (!matches.dependsOnRelayData()
-        || matches.hasLiveLease(DhcpTime.ofUnixSeconds(summary.getTime()))) {
-      return;
-    }
-    long lacking;
-    try {
-      CensusCache.Count count = mayScan ? counter.recent(pacer) : counter.quick(pacer);
-      lacking = count.census().leasesWithoutRelayData();
-    } catch (LookupException e) {
-      if (e.kind() == LookupException.Kind.CANCELLED) {
-        throw e;
-      }
-      // The search has finished and can have taken minutes, so the caller still gets its result.
-      summary.addRelayDataWarnings(
-          "live leases may lack relay data, so the subscriber may be online; cannot count them: "
-              + e.getMessage());
-      return;
-    }
-    if (lacking > 0) {
-      summary.addRelayDataWarnings(
-          Plural.of(lacking, "live lease lacks", "live leases lack")
-              + " relay data, which a search by line or relay needs, so the subscriber may be"
-              + " online; search by "
-              + search.otherIdentifiers());
-    }
-  }
 
   private static long limit(FindLeasesRequest request) {
     return request.getLimit() == 0 ? LIMIT_DEFAULT : Integer.toUnsignedLong(request.getLimit());
@@ -174,23 +141,19 @@ public final class LeaseLookup implements AutoCloseable {
           "the limit %s is too high (expected at most %s); use bindery lease export for more"
               .formatted(limit(request), LIMIT_MAX));
     }
-    LeaseSearch search = new LeaseSearch(SearchKeyParser.parse(request));
-    if (!request.hasAny() || !search.needsScan()) {
-      return search;
-    }
-    try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
-      return search.narrowed(snapshot.view().search(() -> {}));
+    List<SearchKey> keys = SearchKeyParser.parse(request);
+    try (StoreView view = context.views().get()) {
+      return LeaseSearch.plan(keys, view.search(() -> {}), request.hasAny());
     }
   }
 
   private LeaseSearch.History wholeHistory(
       LeaseSearch search, SearchMatches current, LookupSnapshot snapshot, ScanPacer pacer) {
     snapshot.view().setTimelineMemory(pacer::reserveMemory);
-    // A search that scanned the bindings already holds a permit.
-    boolean needsPermit = !search.needsScan() && search.address().isEmpty();
-    return pacer.withPermit(
-        needsPermit ? limits.scans : null,
-        () -> search.history(current, snapshot.view(), 0, snapshot.now(), pacer));
+    if (search.needsHistoryScan()) {
+      pacer.beginScan();
+    }
+    return search.history(current, snapshot.view(), 0, snapshot.now(), pacer);
   }
 
   /** Sends all leases of one snapshot, ordered by link and client. The consumer must keep none. */
@@ -207,6 +170,7 @@ public final class LeaseLookup implements AutoCloseable {
         () ->
             read(
                 limits.exports,
+                /* isScan= */ true,
                 pacer,
                 snapshot -> {
                   pacer.expectRows(snapshot.view().bindingsEstimate());
@@ -291,14 +255,11 @@ public final class LeaseLookup implements AutoCloseable {
           LeaseSearch search =
               request.hasSearch()
                   ? parse(request.getSearch())
-                  : new LeaseSearch(
-                      List.of(
-                          new SearchKey.ByPrefix(
-                              SearchKeyParser.parseAddress(request.getAddress()))));
+                  : LeaseSearch.ofAddress(SearchKeyParser.parseAddress(request.getAddress()));
           HistoryReport.Result result = confirmedHistory(request, search, pacer);
           LeaseHistoryResponse.Builder history = result.response();
-          warnOfMissingRelayData(
-              search, result.matches(), history.getSummaryBuilder(), /* mayScan= */ true, pacer);
+          missingRelayData.addTo(
+              history.getSummaryBuilder(), search, result.matches(), /* mayScan= */ true, pacer);
           results.set(history.getPeriodsCount());
           out.accept(history.build());
         });
@@ -321,7 +282,7 @@ public final class LeaseLookup implements AutoCloseable {
             .setTo("@" + history.getTo())
             .build();
     long deadline = System.nanoTime() + context.confirmationWait().toNanos();
-    boolean needsScan = search.address().isEmpty();
+    boolean isSubscriber = search.address().isEmpty();
     while (!isConfirmed(history) && System.nanoTime() - deadline < 0) {
       history.clear(); // frees the memory for the next read
       pacer.reportProgress();
@@ -331,11 +292,11 @@ public final class LeaseLookup implements AutoCloseable {
         throw LookupException.interrupted();
       }
       history =
-          needsScan
+          isSubscriber
               ? readCoverage(fixed, search, first.matches(), pacer)
               : readHistory(fixed, search, pacer).response();
     }
-    return needsScan
+    return isSubscriber
         ? readHistory(fixed, search, pacer)
         : new HistoryReport.Result(history, first.matches());
   }
@@ -357,9 +318,12 @@ public final class LeaseLookup implements AutoCloseable {
 
   private HistoryReport.Result readHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
-    return pacer.withPermit(
-        search.address().isPresent() ? null : limits.scans,
+    return pacer.withPermitOnDemand(
+        limits.scans,
         () -> {
+          if (search.needsHistoryScan()) {
+            pacer.beginScan();
+          }
           try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
             snapshot.view().setTimelineMemory(pacer::reserveMemory);
             HistoryReport report = new HistoryReport(snapshot);
@@ -388,13 +352,16 @@ public final class LeaseLookup implements AutoCloseable {
     }
   }
 
-  /** Runs the reader on a new snapshot, while it holds one of the permits if there are any. */
+  /** Runs the reader on a new snapshot, with one of the permits if it scans or takes long. */
   @CanIgnoreReturnValue
   private <T> T read(
-      @Nullable Semaphore permits, ScanPacer pacer, Function<LookupSnapshot, T> reader) {
-    return pacer.withPermit(
+      Semaphore permits, boolean isScan, ScanPacer pacer, Function<LookupSnapshot, T> reader) {
+    return pacer.withPermitOnDemand(
         permits,
         () -> {
+          if (isScan) {
+            pacer.beginScan();
+          }
           try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
             return reader.apply(snapshot);
           }

@@ -8,6 +8,7 @@ import bindery.store.StoreView;
 import bindery.store.history.LeaseTimeline;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.history.SubscriberTimelineReader;
+import bindery.store.row.SearchTerm;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingDetails.LeaseDetails;
@@ -31,6 +32,7 @@ final class LeaseSearch {
   private static final int CLIENTS_MAX = 100_000;
 
   private final List<SearchKey> keys;
+  private final boolean isIndexed;
 
   /**
    * Holds the periods that a search has found.
@@ -42,8 +44,42 @@ final class LeaseSearch {
   record History(
       LeaseTimeline timeline, SearchMatches matches, boolean omitsPeriodWithoutRelayData) {}
 
-  LeaseSearch(List<SearchKey> keys) {
+  private LeaseSearch(List<SearchKey> keys, boolean isIndexed) {
     this.keys = keys;
+    this.isIndexed = isIndexed;
+  }
+
+  static LeaseSearch ofAddress(Ipv6Prefix address) {
+    return new LeaseSearch(List.of(new SearchKey.ByPrefix(address)), false);
+  }
+
+  /**
+   * Plans a search. Without a search index, it avoids a scan for the DUID of a stored client.
+   *
+   * @param bindings a snapshot that may be older than those that the search reads
+   * @param mayNarrow true if the caller has not said what kind of value it is
+   */
+  static LeaseSearch plan(List<SearchKey> keys, BindingSearch bindings, boolean mayNarrow) {
+    boolean isIndexed = bindings.hasSearchIndex();
+    return new LeaseSearch(
+        mayNarrow && !isIndexed && isStoredClient(keys, bindings)
+            ? keys.stream().filter(SearchKey.Indexed.class::isInstance).toList()
+            : keys,
+        isIndexed);
+  }
+
+  private static boolean isStoredClient(List<SearchKey> keys, BindingSearch bindings) {
+    return keys.stream().noneMatch(SearchKey.ByHardwareAddress.class::isInstance)
+        && keys.stream()
+            .anyMatch(
+                key ->
+                    key instanceof SearchKey.ByClient client
+                        && !client.search(bindings, (binding, lease) -> false));
+  }
+
+  /** Returns true if the search index was complete when the search was planned. */
+  boolean isIndexed() {
+    return isIndexed;
   }
 
   /** Returns the address or prefix, if the value is nothing else. */
@@ -55,21 +91,17 @@ final class LeaseSearch {
 
   /** Returns true if finding the current leases scans all bindings. */
   boolean needsScan() {
-    return keys.stream().anyMatch(SearchKey.Scanned.class::isInstance);
+    return keys.stream().anyMatch(key -> needsScan(key, isIndexed));
   }
 
-  /** Returns a search without a scan if the value is the DUID of a stored client; else this one. */
-  LeaseSearch narrowed(BindingSearch bindings) {
-    boolean isClient =
-        keys.stream().noneMatch(SearchKey.ByHardwareAddress.class::isInstance)
-            && keys.stream()
-                .anyMatch(
-                    key ->
-                        key instanceof SearchKey.ByClient client
-                            && !client.search(bindings, (binding, lease) -> false));
-    return isClient
-        ? new LeaseSearch(keys.stream().filter(SearchKey.Indexed.class::isInstance).toList())
-        : this;
+  private static boolean needsScan(SearchKey key, boolean hasSearchIndex) {
+    return !(key instanceof SearchKey.Indexed)
+        && !(hasSearchIndex && key instanceof SearchKey.WithTerm);
+  }
+
+  /** Returns true if reading the history scans its records. */
+  boolean needsHistoryScan() {
+    return !isIndexed && address().isEmpty();
   }
 
   List<String> interpretations() {
@@ -97,21 +129,31 @@ final class LeaseSearch {
   /** Visits each stored lease that matches, including expired ones, until the visitor stops. */
   SearchMatches visit(BindingSearch bindings, BindingSearch.Visitor visitor) {
     MatchCollector collector = new MatchCollector(visitor);
+    List<SearchKey> scanned = new ArrayList<>();
     for (SearchKey key : keys) {
-      if (key instanceof SearchKey.Indexed indexed) {
-        if (!indexed.search(bindings, collector)) {
-          return collector.result();
-        }
+      if (needsScan(key, bindings.hasSearchIndex())) {
+        scanned.add(key);
+      } else if (visitIndex(key, bindings, collector)) {
         collector.searched.add(key);
+      } else {
+        return collector.result();
       }
     }
-    List<SearchKey> scanned = keys.stream().filter(SearchKey.Scanned.class::isInstance).toList();
     if (scanned.stream().anyMatch(key -> key.patterns().isEmpty())) {
       bindings.all(collector);
     } else if (!scanned.isEmpty()) {
       bindings.containing(patterns(scanned.stream()), collector);
     }
     return collector.result();
+  }
+
+  private static boolean visitIndex(
+      SearchKey key, BindingSearch bindings, BindingSearch.Visitor visitor) {
+    BindingSearch.Visitor matching =
+        (binding, lease) -> !key.matches(binding, lease.stored()) || visitor.visit(binding, lease);
+    return key instanceof SearchKey.Indexed indexed
+        ? indexed.search(bindings, matching)
+        : bindings.byTerm(((SearchKey.WithTerm) key).term(), matching);
   }
 
   /**
@@ -142,7 +184,15 @@ final class LeaseSearch {
               return key.isPresent();
             });
     current.stored().forEach(reader::add);
-    reader.scan(patterns(keys.stream()), from, to, pacer::onRow);
+    if (view.hasSearchIndex()) {
+      List<SearchTerm> terms =
+          keysOf(SearchKey.WithTerm.class).map(SearchKey.WithTerm::term).toList();
+      List<Ipv6Prefix> prefixes =
+          keysOf(SearchKey.ByPrefix.class).map(SearchKey.ByPrefix::prefix).toList();
+      reader.search(terms, prefixes, from, to, pacer::onRow);
+    } else {
+      reader.scan(patterns(keys.stream()), from, to, pacer::onRow);
+    }
     LeaseTimeline timeline = reader.read(from, to);
     return new History(
         timeline,
@@ -151,8 +201,12 @@ final class LeaseSearch {
             .anyMatch(clientsWithoutRelayData::contains));
   }
 
+  private <T extends SearchKey> Stream<T> keysOf(Class<T> type) {
+    return keys.stream().filter(type::isInstance).map(type::cast);
+  }
+
   /**
-   * Like {@link #history}, but without a scan. Only the sources' unknown times are reliable.
+   * Like {@link #history}, but finds no ended lease. Only the sources' unknown times are reliable.
    *
    * @param earlier the stored leases that matched in this snapshot or an earlier one
    */
@@ -186,15 +240,20 @@ final class LeaseSearch {
   private Optional<SearchKey> firstMatch(Period period) {
     return firstMatch(
         keys,
-        new BindingDetails(
-            period.binding(),
-            period.hardwareAddress(),
-            period.relayData(),
-            period.relayIds(),
-            period.remoteIds(),
-            List.of()),
+        bindingOf(period),
         new StoredLease(
             period.lease(), period.until(), period.until(), period.cltt(), period.description()));
+  }
+
+  /** Returns the binding as it was during a period, without its leases. */
+  static BindingDetails bindingOf(Period period) {
+    return new BindingDetails(
+        period.binding(),
+        period.hardwareAddress(),
+        period.relayData(),
+        period.relayIds(),
+        period.remoteIds(),
+        List.of());
   }
 
   private static Optional<SearchKey> firstMatch(

@@ -1,8 +1,9 @@
 package bindery.lookup;
 
 import bindery.model.Bytes;
-import bindery.model.OptionCode;
 import bindery.model.RemoteId;
+import bindery.store.row.ClientIdentifiers;
+import bindery.store.row.IndexedField;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
 import java.io.ByteArrayOutputStream;
@@ -18,7 +19,7 @@ import java.util.regex.Pattern;
  * Matches a part of a line identifier, host name or MAC address, in any letter case. Every
  * character of the text is literal. Immutable.
  */
-final class PartialValue implements SearchKey.Scanned {
+final class PartialValue implements SearchKey {
   private static final Pattern SEPARATOR = Pattern.compile("[-:. ]");
 
   // Every group between two separators has whole octets.
@@ -66,11 +67,15 @@ final class PartialValue implements SearchKey.Scanned {
         || binding.remoteIds().stream().anyMatch(this::isInRemoteId)) {
       return true;
     }
-    ClientIdentifiers client = ClientIdentifiers.of(binding);
-    return client.unindexedRemoteIds().stream().anyMatch(this::isInId)
-        || client.relayOptions(OptionCode.INTERFACE_ID).stream().anyMatch(this::isInId)
-        || client.relayOptions(OptionCode.SUBSCRIBER_ID).stream().anyMatch(this::isInId)
-        || (!macDigits.isEmpty() && client.anyHardwareAddress(this::isInMac));
+    ClientIdentifiers client = binding.identifiers();
+    for (IndexedField field : SearchField.OPAQUE_IDS) {
+      if (field.valuesOf(client).stream().anyMatch(this::isInId)) {
+        return true;
+      }
+    }
+    return HolderFormatter.shortRemoteIds(client).stream().anyMatch(this::isInId)
+        || (!macDigits.isEmpty()
+            && IndexedField.HARDWARE_ADDRESS.valuesOf(client).stream().anyMatch(this::isInMac));
   }
 
   private boolean isIn(String text) {

@@ -27,6 +27,9 @@ final class ScanPacer {
   private static final long PROGRESS_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final Duration QUEUE_TIMEOUT = Duration.ofMinutes(2);
 
+  // An index can have millions of rows for a common value, such as the interface-id "eth0".
+  static final int ROWS_WITHOUT_PERMIT = 10_000;
+
   private final Clock clock;
   private final LookupLimits limits;
   private final Duration timeout;
@@ -39,6 +42,8 @@ final class ScanPacer {
   private long rows;
   private long rowsTotal;
   private boolean hasLargeResult;
+  private @Nullable Semaphore taskPermits; // set while a task runs
+  private boolean hasPermit;
 
   /** Reads and waits for the monotonic time. */
   interface Clock {
@@ -142,20 +147,41 @@ final class ScanPacer {
     }
   }
 
+  /** Runs a task that scans, while it holds one of the permits. */
+  <T> T withPermit(Semaphore permits, Supplier<T> task) {
+    return withPermitOnDemand(
+        permits,
+        () -> {
+          beginScan();
+          return task.get();
+        });
+  }
+
   /**
-   * Runs the task while it holds one of the permits, or at once if {@code permits} is null. A
-   * lookup with a large result also runs it at once, because the permits' holders may wait for its
-   * memory.
+   * Runs a task that needs one of the permits only once it calls {@link #beginScan}, or has read
+   * many rows. Tasks must not be nested.
    */
-  <T> T withPermit(@Nullable Semaphore permits, Supplier<T> task) {
-    if (permits == null || hasLargeResult) {
-      return task.get();
-    }
-    acquire(permits, QUEUE_TIMEOUT);
+  <T> T withPermitOnDemand(Semaphore permits, Supplier<T> task) {
+    taskPermits = permits;
     try {
       return task.get();
     } finally {
-      permits.release();
+      taskPermits = null;
+      if (hasPermit) {
+        hasPermit = false;
+        permits.release();
+      }
+    }
+  }
+
+  /**
+   * Waits for the running task's permit, unless it has one. A lookup with a large result does not
+   * wait, because the permits' holders may wait for its memory.
+   */
+  void beginScan() {
+    if (taskPermits != null && !hasPermit && !hasLargeResult) {
+      acquire(taskPermits, QUEUE_TIMEOUT);
+      hasPermit = true;
     }
   }
 
@@ -176,6 +202,9 @@ final class ScanPacer {
   void onRow() {
     if (++rows % ROWS_PER_CLOCK_READ != 0) {
       return;
+    }
+    if (rows > ROWS_WITHOUT_PERMIT) {
+      beginScan();
     }
     long now = clock.nanos();
     long sliceNanos = now - sliceStartNanos;

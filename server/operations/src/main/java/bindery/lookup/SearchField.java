@@ -1,17 +1,21 @@
 package bindery.lookup;
 
+import bindery.store.row.IndexedField;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FindLeasesRequest.KeyCase;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the fields by which a {@link FindLeasesRequest} can search, with their names and parsers.
- * Errors of the HTTP API list the parameters in this order.
+ * Declares the fields by which a {@link FindLeasesRequest} can search. The options of the commands,
+ * the parameters of the HTTP API, the console's search box, {@code --match} and the audit log all
+ * follow from these constants, and list them in this order.
  */
 @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
 public enum SearchField {
@@ -22,7 +26,8 @@ public enum SearchField {
       "value",
       FindLeasesRequest::getAny,
       FindLeasesRequest.Builder::setAny,
-      SearchKeyParser::parseAny),
+      SearchKeyParser::parseAny,
+      null),
   VALUE(
       KeyCase.VALUE,
       null,
@@ -30,7 +35,8 @@ public enum SearchField {
       "value",
       FindLeasesRequest::getValue,
       FindLeasesRequest.Builder::setValue,
-      SearchKeyParser::parseValue),
+      SearchKeyParser::parseValue,
+      null),
   REMOTE_ID(
       KeyCase.REMOTE_ID,
       "remote_id",
@@ -38,23 +44,23 @@ public enum SearchField {
       "remote-ID",
       FindLeasesRequest::getRemoteId,
       FindLeasesRequest.Builder::setRemoteId,
-      SearchKeyParser::remoteIds),
+      SearchKeyParser::remoteIds,
+      new TextOption(
+          "[ENTERPRISE:]ID", "Searches by remote-ID (option 37), as text or hexadecimal.")),
   INTERFACE_ID(
       KeyCase.INTERFACE_ID,
-      "interface_id",
-      "interface-id",
       "interface-id",
       FindLeasesRequest::getInterfaceId,
       FindLeasesRequest.Builder::setInterfaceId,
-      SearchKeyParser::interfaceIds),
+      IndexedField.INTERFACE_ID,
+      "Searches by interface-id (option 18), as text or hexadecimal."),
   SUBSCRIBER_ID(
       KeyCase.SUBSCRIBER_ID,
-      "subscriber_id",
-      "subscriber-id",
       "subscriber-id",
       FindLeasesRequest::getSubscriberId,
       FindLeasesRequest.Builder::setSubscriberId,
-      SearchKeyParser::subscriberIds),
+      IndexedField.SUBSCRIBER_ID,
+      "Searches by subscriber-id (option 38), as text or hexadecimal."),
   HOSTNAME(
       KeyCase.HOSTNAME,
       "hostname",
@@ -62,7 +68,11 @@ public enum SearchField {
       "host name",
       FindLeasesRequest::getHostname,
       FindLeasesRequest.Builder::setHostname,
-      SearchKeyParser::hostnames),
+      SearchKeyParser::hostnames,
+      new TextOption(
+          "NAME",
+          "Searches by host name, ignoring case and a trailing dot. A name without dots also"
+              + " matches a first label.")),
   MATCH(
       KeyCase.MATCH,
       "match",
@@ -70,7 +80,8 @@ public enum SearchField {
       "text",
       FindLeasesRequest::getMatch,
       FindLeasesRequest.Builder::setMatch,
-      text -> List.of(new PartialValue(text))),
+      text -> List.of(new PartialValue(text)),
+      null),
   RELAY(
       KeyCase.RELAY,
       "relay",
@@ -78,14 +89,22 @@ public enum SearchField {
       "relay",
       FindLeasesRequest::getRelay,
       FindLeasesRequest.Builder::setRelay,
-      SearchKeyParser::relays);
+      SearchKeyParser::relays,
+      null);
 
-  /**
-   * The fields that hold free text, in the order in which {@link #ANY} tries them. The label of
-   * each is also the name of its option on the command line.
-   */
+  /** The fields that hold free text, in the order in which {@link #ANY} tries them. */
   static final List<SearchField> TEXT_FIELDS =
-      List.of(HOSTNAME, REMOTE_ID, INTERFACE_ID, SUBSCRIBER_ID);
+      Arrays.stream(values())
+          .filter(field -> field.textOption != null)
+          .sorted(Comparator.comparing(field -> field != HOSTNAME))
+          .toList();
+
+  /** The fields whose values are opaque IDs, which {@link #MATCH} reads as text and hexadecimal. */
+  static final List<IndexedField> OPAQUE_IDS =
+      Arrays.stream(values()).map(field -> field.opaqueId).filter(Objects::nonNull).toList();
+
+  /** Describes the command-line option of a field that holds free text. Its name is the label. */
+  public record TextOption(String paramLabel, String description) {}
 
   private final KeyCase keyCase;
   private final @Nullable String httpParameter;
@@ -94,6 +113,28 @@ public enum SearchField {
   private final Function<FindLeasesRequest, String> getter;
   private final BiConsumer<FindLeasesRequest.Builder, String> setter;
   private final Function<String, List<SearchKey>> parser;
+  private final @Nullable TextOption textOption;
+  private @Nullable IndexedField opaqueId;
+
+  /** Declares an opaque ID that a relay adds. */
+  SearchField(
+      KeyCase keyCase,
+      String label,
+      Function<FindLeasesRequest, String> getter,
+      BiConsumer<FindLeasesRequest.Builder, String> setter,
+      IndexedField field,
+      String description) {
+    this(
+        keyCase,
+        label.replace('-', '_'),
+        label,
+        label,
+        getter,
+        setter,
+        text -> SearchKeyParser.relayOptions(label, field, text),
+        new TextOption("ID", description));
+    opaqueId = field;
+  }
 
   SearchField(
       KeyCase keyCase,
@@ -102,7 +143,9 @@ public enum SearchField {
       String noun,
       Function<FindLeasesRequest, String> getter,
       BiConsumer<FindLeasesRequest.Builder, String> setter,
-      Function<String, List<SearchKey>> parser) {
+      Function<String, List<SearchKey>> parser,
+      @Nullable TextOption textOption) {
+    this.textOption = textOption;
     this.keyCase = keyCase;
     this.httpParameter = httpParameter;
     this.label = label;
@@ -122,8 +165,13 @@ public enum SearchField {
     return Optional.ofNullable(httpParameter);
   }
 
-  /** Returns the field's name in the audit log. */
-  String label() {
+  /** Returns empty unless the field holds free text. */
+  public Optional<TextOption> textOption() {
+    return Optional.ofNullable(textOption);
+  }
+
+  /** Returns the field's name in the audit log and on the command line. */
+  public String label() {
     return label;
   }
 

@@ -5,17 +5,20 @@ import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.RemoteId;
+import bindery.store.row.IndexedField;
+import bindery.store.row.SearchTerm;
 import bindery.store.row.StoredLease;
 import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingSearch;
 import bindery.store.scan.BindingSearch.Visitor;
+import bindery.wire.RelayHop;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Represents one interpretation of a searched value, and specifies how to find its leases. */
-sealed interface SearchKey {
+interface SearchKey {
   /** Describes the key for the user, such as "address 2001:db8::1". */
   String description();
 
@@ -32,15 +35,22 @@ sealed interface SearchKey {
     return false;
   }
 
-  /** A key whose leases are found through an index. */
-  sealed interface Indexed extends SearchKey {
-    /** Visits each matching lease once; returns false if the visitor stopped the search. */
+  /** A key whose stored leases are found without the search index, through another one. */
+  interface Indexed extends SearchKey {
+    /**
+     * Visits each matching lease once, and possibly others. Returns false if the visitor stopped
+     * the search.
+     */
     boolean search(BindingSearch search, Visitor visitor);
   }
 
-  /** A key that needs a scan of all bindings. */
-  sealed interface Scanned extends SearchKey
-      permits ByHardwareAddress, ByRelayOption, ByLinkAddress, ByHostname, PartialValue {}
+  /**
+   * A key whose history records are in the search index. So are its bindings, unless it is also
+   * {@link Indexed}. A key that is neither always needs a scan.
+   */
+  interface WithTerm extends SearchKey {
+    SearchTerm term();
+  }
 
   /** Matches the leases that contain a prefix or are part of it. An address has length 128. */
   record ByPrefix(Ipv6Prefix prefix) implements Indexed {
@@ -65,7 +75,12 @@ sealed interface SearchKey {
     }
   }
 
-  record ByClient(Duid client) implements Indexed {
+  record ByClient(Duid client) implements Indexed, WithTerm {
+    @Override
+    public SearchTerm term() {
+      return IndexedField.CLIENT.term(client.octets());
+    }
+
     @Override
     public String description() {
       return "DUID " + client;
@@ -87,7 +102,12 @@ sealed interface SearchKey {
     }
   }
 
-  record ByRemoteId(RemoteId id) implements Indexed {
+  record ByRemoteId(RemoteId id) implements Indexed, WithTerm {
+    @Override
+    public SearchTerm term() {
+      return IndexedField.REMOTE_ID.term(id.octets());
+    }
+
     @Override
     public boolean needsRelayData() {
       return true;
@@ -115,7 +135,12 @@ sealed interface SearchKey {
   }
 
   /** Matches a remote-ID with any enterprise number. */
-  record ByBareRemoteId(Bytes id) implements Indexed {
+  record ByBareRemoteId(Bytes id) implements Indexed, WithTerm {
+    @Override
+    public SearchTerm term() {
+      return IndexedField.REMOTE_ID.termOfMainPart(id);
+    }
+
     @Override
     public boolean needsRelayData() {
       return true;
@@ -128,7 +153,8 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return firstMatch(binding).isPresent();
+      return binding.remoteIds().stream()
+          .anyMatch(remote -> IdentifierText.withoutEnterprise(remote).equals(id));
     }
 
     @Override
@@ -136,29 +162,19 @@ sealed interface SearchKey {
       return List.of(id);
     }
 
-    private Optional<RemoteId> firstMatch(BindingDetails binding) {
-      return binding.remoteIds().stream()
-          .filter(remote -> IdentifierText.withoutEnterprise(remote).equals(id))
-          .findFirst();
-    }
-
     @Override
     public boolean search(BindingSearch search, Visitor visitor) {
-      for (RemoteId remote : search.withEachEnterprise(id)) {
-        // A binding may have the same ID under several enterprise numbers.
-        Visitor once =
-            (binding, lease) ->
-                !firstMatch(binding).equals(Optional.of(remote)) || visitor.visit(binding, lease);
-        if (!search.byRemoteId(remote, once)) {
-          return false;
-        }
-      }
-      return true;
+      return search.byBareRemoteId(id, visitor);
     }
   }
 
-  record ByHardwareAddress(Bytes address) implements Scanned {
+  record ByHardwareAddress(Bytes address) implements WithTerm {
     static final int MAC_SIZE = 6;
+
+    @Override
+    public SearchTerm term() {
+      return IndexedField.HARDWARE_ADDRESS.term(address);
+    }
 
     @Override
     public String description() {
@@ -168,7 +184,7 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return ClientIdentifiers.of(binding).anyHardwareAddress(address::equals);
+      return IndexedField.HARDWARE_ADDRESS.valuesOf(binding.identifiers()).contains(address);
     }
 
     @Override
@@ -183,7 +199,12 @@ sealed interface SearchKey {
   }
 
   /** Matches an option of any of the client's relays. */
-  record ByRelayOption(String name, int code, Bytes data) implements Scanned {
+  record ByRelayOption(String name, IndexedField field, Bytes data) implements WithTerm {
+    @Override
+    public SearchTerm term() {
+      return field.term(data);
+    }
+
     @Override
     public boolean needsRelayData() {
       return true;
@@ -196,14 +217,14 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return ClientIdentifiers.of(binding).relayOptions(code).contains(data);
+      return field.valuesOf(binding.identifiers(lease)).contains(data);
     }
 
-    // With the option header, even a one-octet ID selects few rows.
+    // With the option's length, even a one-octet ID selects few rows.
     @Override
     public List<Bytes> patterns() {
-      ByteBuffer option = ByteBuffer.allocate(2 * Short.BYTES + data.size());
-      option.putShort((short) code).putShort((short) data.size()).put(data.toArray());
+      ByteBuffer option = ByteBuffer.allocate(Short.BYTES + data.size());
+      option.putShort((short) data.size()).put(data.toArray());
       return List.of(Bytes.wrap(option.array()));
     }
   }
@@ -235,8 +256,8 @@ sealed interface SearchKey {
     }
   }
 
-  /** Matches the link-address of any of the client's relays. */
-  record ByLinkAddress(Ipv6Address address) implements Scanned {
+  /** Matches the link-address of any of the client's relays. "::" matches if none has set one. */
+  record ByLinkAddress(Ipv6Address address) implements SearchKey {
     @Override
     public boolean needsRelayData() {
       return true;
@@ -249,7 +270,11 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      return ClientIdentifiers.of(binding).hasLinkAddress(address);
+      List<RelayHop> hops = binding.identifiers().hops();
+      Predicate<RelayHop> isSame = hop -> hop.linkAddress().equals(address);
+      return address.isUnspecified()
+          ? !hops.isEmpty() && hops.stream().allMatch(isSame)
+          : hops.stream().anyMatch(isSame);
     }
 
     @Override
@@ -259,19 +284,23 @@ sealed interface SearchKey {
   }
 
   /** Matches a host name, or its first label if the given name has no dot. */
-  record ByHostname(String name) implements Scanned {
+  record ByHostname(String name) implements WithTerm {
     public ByHostname {
-      name = normalize(name);
+      name = IndexedField.normalizeHostname(name);
     }
 
-    // Only ASCII letters have case in the DNS (RFC 4343).
-    private static String normalize(String name) {
-      char[] chars =
-          (name.endsWith(".") ? name.substring(0, name.length() - 1) : name).toCharArray();
-      for (int i = 0; i < chars.length; i++) {
-        chars[i] = chars[i] <= 'Z' ? Character.toLowerCase(chars[i]) : chars[i];
-      }
-      return new String(chars);
+    private boolean isFirstLabel() {
+      return name.indexOf('.') < 0;
+    }
+
+    private Bytes octets() {
+      return Bytes.wrap(name.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public SearchTerm term() {
+      IndexedField field = IndexedField.HOSTNAME;
+      return isFirstLabel() ? field.termOfMainPart(octets()) : field.term(octets());
     }
 
     @Override
@@ -281,13 +310,13 @@ sealed interface SearchKey {
 
     @Override
     public boolean matches(BindingDetails binding, StoredLease lease) {
-      String stored = normalize(lease.description().hostname());
-      return stored.equals(name) || (name.indexOf('.') < 0 && stored.startsWith(name + "."));
+      String stored = IndexedField.normalizeHostname(lease.description().hostname());
+      return stored.equals(name) || (isFirstLabel() && stored.startsWith(name + "."));
     }
 
     @Override
     public List<Bytes> patterns() {
-      return List.of(Bytes.wrap(name.getBytes(StandardCharsets.UTF_8)));
+      return List.of(octets());
     }
   }
 }

@@ -5,8 +5,8 @@ import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import bindery.model.OptionCode;
 import bindery.model.RemoteId;
+import bindery.store.row.IndexedField;
 import bindery.v1.FindLeasesRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ final class SearchKeyParser {
   private static final int BARE_REMOTE_ID_SIZE_MAX = RemoteId.SIZE_MAX - Integer.BYTES;
   private static final int DUID_TYPE_MAX = 4;
 
-  // EUI-64 and InfiniBand. Other sizes would turn every search for an unusual DUID into a scan.
+  // EUI-64 and InfiniBand. A value of another size is taken only as a DUID.
   private static final Set<Integer> LONG_HARDWARE_ADDRESS_SIZES = Set.of(8, 20);
 
   private static final Pattern IPV4 =
@@ -216,7 +216,8 @@ final class SearchKeyParser {
     if (OpaqueId.isText(plain) && plain.length <= RemoteId.SIZE_MAX) { // no enterprise number
       keys.add(
           plain.length < RemoteId.SIZE_MIN
-              ? new SearchKey.ByRelayOption("remote-ID", OptionCode.REMOTE_ID, Bytes.wrap(plain))
+              ? new SearchKey.ByRelayOption(
+                  "remote-ID", IndexedField.SHORT_REMOTE_ID, Bytes.wrap(plain))
               : new SearchKey.ByRemoteId(new RemoteId(Bytes.wrap(plain))));
     }
     // Kea's lease files have the whole option in hexadecimal.
@@ -252,17 +253,9 @@ final class SearchKeyParser {
     return keys;
   }
 
-  static List<SearchKey> interfaceIds(String text) {
-    return relayOptions("interface-id", OptionCode.INTERFACE_ID, text);
-  }
-
-  static List<SearchKey> subscriberIds(String text) {
-    return relayOptions("subscriber-id", OptionCode.SUBSCRIBER_ID, text);
-  }
-
-  private static List<SearchKey> relayOptions(String name, int code, String text) {
+  static List<SearchKey> relayOptions(String name, IndexedField field, String text) {
     return IdentifierText.parseTextOrHex(text).stream()
-        .<SearchKey>map(data -> new SearchKey.ByRelayOption(name, code, data))
+        .<SearchKey>map(data -> new SearchKey.ByRelayOption(name, field, data))
         .toList();
   }
 

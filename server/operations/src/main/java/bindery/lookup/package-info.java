@@ -4,9 +4,10 @@
  * bindery.lookup.LookupService}, the console and the HTTP API ({@code HttpApiRoutes}) share its
  * parsing, limits and audit log.
  *
- * <p>An index by MAC address, line or host name would add writes to every exchange. So a search
- * scans one snapshot at low priority ({@code BytePattern}, {@code ScanPacer}). The cost is that a
- * search takes time in proportion to the bindings, and up to four times as long on a busy node.
+ * <p>An exact search reads the search index ({@code IndexedField}). A search for a part of a value
+ * or for a link-address scans one snapshot at low priority ({@code BytePattern}, {@code
+ * ScanPacer}), and so does any search until the index is complete. A scan takes time in proportion
+ * to the bindings, and up to four times as long on a busy node.
  *
  * <p>Each requestor's last query is kept in memory, because replicating it would turn reads into
  * writes. A restart therefore forgets the last queries.

@@ -5,10 +5,12 @@ import bindery.admin.health.SourceDiagnostics;
 import bindery.log.v1.Exchange;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
+import bindery.model.RemoteId;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.SourceReport;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadBarrier;
+import bindery.store.BindingStore;
 import bindery.v1.FeederConnection;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
@@ -69,8 +71,17 @@ final class LookupFixture implements AutoCloseable {
   }
 
   static LookupFixture open(Path directory) {
+    return open(directory, BindingStore.LEVEL_SUPPORTED);
+  }
+
+  /** Opens a store at the level at which searches scan. */
+  static LookupFixture withoutSearchIndex(Path directory) {
+    return open(directory, BindingStore.LEVEL_MIN);
+  }
+
+  private static LookupFixture open(Path directory, int level) {
     return new LookupFixture(
-        QueryStoreFixture.open(directory)
+        QueryStoreFixture.open(directory, level)
             .link("a", List.of("2001:db8:a::/64"), List.of("3fff::/32")));
   }
 
@@ -99,7 +110,7 @@ final class LookupFixture implements AutoCloseable {
                 hop.append(option(code, data));
                 if (code == OptionCode.RELAY_ID) {
                   exchange.addRelayIds(QueryStoreFixture.hex(data));
-                } else if (code == OptionCode.REMOTE_ID) {
+                } else if (code == OptionCode.REMOTE_ID && data.length() >= 2 * RemoteId.SIZE_MIN) {
                   exchange.addRemoteIds(QueryStoreFixture.hex(data));
                 }
               });

@@ -44,10 +44,18 @@ final class MissingRelayDataTest {
   private static final String ADDRESS = "2001:db8:a::a";
   private static final String PREFIX = "3fff:0:0:100::/56";
 
-  private final LookupFixture fixture;
+  private final Path directory;
+  private LookupFixture fixture;
 
   MissingRelayDataTest(@TempDir Path directory) {
-    fixture = LookupFixture.open(directory);
+    this.directory = directory;
+    fixture = LookupFixture.open(directory.resolve("indexed"));
+  }
+
+  /** Continues with a store in which a scan counts the leases. */
+  private void dropSearchIndex() {
+    fixture.close();
+    fixture = LookupFixture.withoutSearchIndex(directory.resolve("scanned"));
   }
 
   @AfterEach
@@ -77,8 +85,12 @@ final class MissingRelayDataTest {
     return fixture.find(request().setAny(lease).setIncludeExpired(true)).getLeases(0).getNextHop();
   }
 
-  @Test
-  void searchByLine_withoutACurrentLease_countsTheLiveLeasesWithoutRelayData() {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void searchByLine_withoutACurrentLease_countsTheLiveLeasesWithoutRelayData(boolean hasIndex) {
+    if (!hasIndex) {
+      dropSearchIndex();
+    }
     Exchange.Builder alice =
         grant(ALICE, ADDRESS, PREFIX).addLeases(QueryStoreFixture.address("2001:db8:a::e", 1, 1));
     fixture.store.feed(alice).heartbeat().at(START + 10).heartbeat();
@@ -137,6 +149,7 @@ final class MissingRelayDataTest {
 
   @Test
   void searchByLine_countFails_keepsItsResultAndWarns() {
+    dropSearchIndex();
     fixture.store.feed(onLine(grant(ALICE, PREFIX))).heartbeat().at(START + 4_000).heartbeat();
     AtomicInteger barriers = new AtomicInteger();
     fixture.barrier =
@@ -164,7 +177,15 @@ final class MissingRelayDataTest {
   }
 
   @Test
+  void searchByLine_withTheIndex_stopsCountingAtAHundred() {
+    feedClients(500);
+
+    assertThat(warnings(request().setInterfaceId("port-7")).get(0)).startsWith("at least 100 live");
+  }
+
+  @Test
   void searchByRemoteId_thatWaitsForTheCount_hasItAtOnce() {
+    dropSearchIndex();
     feedClients(21_000);
     LeasesResponse.Builder found = LeasesResponse.newBuilder();
 
@@ -180,6 +201,7 @@ final class MissingRelayDataTest {
   // Each search and each count passes one read barrier.
   @Test
   void searchesByRemoteId_inASmallStore_shareACount() {
+    dropSearchIndex();
     feedClients(500);
     AtomicInteger barriers = new AtomicInteger();
     fixture.barrier =
@@ -224,6 +246,7 @@ final class MissingRelayDataTest {
   @ParameterizedTest
   @ValueSource(ints = {500, 21_000})
   void searchByRemoteId_whileScansHoldAllPermits_isNotQueued(int clients) throws Exception {
+    dropSearchIndex();
     feedClients(clients);
     AtomicInteger barriers = new AtomicInteger();
     fixture.barrier =

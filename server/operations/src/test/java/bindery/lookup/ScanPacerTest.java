@@ -93,6 +93,24 @@ final class ScanPacerTest {
   }
 
   @Test
+  void withPermitOnDemand_takesThePermitOnlyForManyRows() {
+    Semaphore permits = new Semaphore(1);
+
+    int left =
+        pacer.withPermitOnDemand(
+            permits,
+            () -> {
+              scan(ScanPacer.ROWS_WITHOUT_PERMIT);
+              assertThat(permits.availablePermits()).isOne();
+              scan(1_000);
+              return permits.availablePermits();
+            });
+
+    assertThat(left).isZero();
+    assertThat(permits.availablePermits()).isOne();
+  }
+
+  @Test
   void acquire_noPermitInTime_isRefusedAsBusy() {
     assertThatExceptionOfType(LookupException.class)
         .isThrownBy(() -> pacer.acquire(new Semaphore(0), Duration.ZERO))

@@ -134,9 +134,13 @@ final class SubscriberHistoryTest {
   }
 
   @Test
-  void storedDuid_needsNoScan() {
-    assertThat(fixture.find(any(BOB)).getInterpretationsList())
-        .allMatch(text -> text.matches("(DUID|remote-ID) .*"));
+  void storedDuid_withoutSearchIndex_needsNoScan(@TempDir Path directory) {
+    try (LookupFixture scanning = LookupFixture.withoutSearchIndex(directory)) {
+      scanning.store.feed(grant(BOB, "2001:db8:a::b"));
+
+      assertThat(scanning.find(any(BOB)).getInterpretationsList())
+          .allMatch(text -> text.matches("(DUID|remote-ID) .*"));
+    }
   }
 
   @ParameterizedTest

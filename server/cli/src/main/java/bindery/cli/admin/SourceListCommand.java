@@ -153,7 +153,7 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
               "sweep held back: " + job.getGoing() + " of " + job.getLive() + " would end";
           case SWEEPING -> "sweeping";
           case REMOVAL -> "being removed";
-          case REHOME, KIND_UNSPECIFIED, UNRECOGNIZED -> "-";
+          case REHOME, INDEXING, KIND_UNSPECIFIED, UNRECOGNIZED -> "-";
         };
       }
     }

@@ -150,6 +150,7 @@ final class StatusFormatter {
     return switch (job.getKind()) {
       case SWEEP_HELD -> "";
       case REHOME -> " " + Math.min(99, 100 * job.getVisited() / Math.max(1, bindings)) + "%";
+      case INDEXING -> " (" + Plural.of(job.getVisited(), "row") + " indexed)";
       case SWEEP_COUNTING, SWEEPING, REMOVAL, KIND_UNSPECIFIED, UNRECOGNIZED ->
           " (" + Plural.of(job.getVisited(), "lease") + " checked)";
     };

@@ -26,8 +26,7 @@ import picocli.CommandLine.Option;
     name = "find",
     description = {
       "Finds leases by address, prefix, DUID, MAC address, line identifier or host name, and shows their next hop. If none is current, the table shows the last one.",
-      "If a value can be read in several ways, all are searched. A search by MAC address,"
-          + " interface-id, subscriber-id, host name, link-address or --match scans all bindings at low priority."
+      "If a value can be read in several ways, all are searched. A search by link-address or --match scans all bindings at low priority."
     },
     footer = {
       "",

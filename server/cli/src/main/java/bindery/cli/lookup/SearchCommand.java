@@ -1,9 +1,11 @@
 package bindery.cli.lookup;
 
 import bindery.command.Invocation;
+import bindery.lookup.SearchField;
 import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,8 +13,11 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** Declares the identifiers that {@code lease find} and {@code lease history} both take. */
 abstract class SearchCommand extends LookupCommand {
@@ -27,31 +32,7 @@ abstract class SearchCommand extends LookupCommand {
               + " address, a line identifier or a host name.")
   private List<String> words = new ArrayList<>();
 
-  @Option(
-      names = "--remote-id",
-      paramLabel = "[ENTERPRISE:]ID",
-      description = "Searches by remote-ID (option 37), as text or hexadecimal.")
-  private @Nullable String remoteId;
-
-  @Option(
-      names = "--interface-id",
-      paramLabel = "ID",
-      description = "Searches by interface-id (option 18), as text or hexadecimal.")
-  private @Nullable String interfaceId;
-
-  @Option(
-      names = "--subscriber-id",
-      paramLabel = "ID",
-      description = "Searches by subscriber-id (option 38), as text or hexadecimal.")
-  private @Nullable String subscriberId;
-
-  @Option(
-      names = "--hostname",
-      paramLabel = "NAME",
-      description =
-          "Searches by host name, ignoring case and a trailing dot. A name without dots also"
-              + " matches a first label.")
-  private @Nullable String hostname;
+  private final Map<SearchField, OptionSpec> textOptions = new EnumMap<>(SearchField.class);
 
   @Option(
       names = "--limit",
@@ -65,6 +46,26 @@ abstract class SearchCommand extends LookupCommand {
 
   SearchCommand(Invocation invocation) {
     super(invocation);
+  }
+
+  @Spec
+  final void addTextOptions(CommandSpec command) {
+    for (SearchField field : SearchField.values()) {
+      field.textOption().ifPresent(text -> textOptions.put(field, toOption(field, text)));
+    }
+    textOptions.values().forEach(command::addOption);
+  }
+
+  private static OptionSpec toOption(SearchField field, SearchField.TextOption text) {
+    return OptionSpec.builder("--" + field.label())
+        .type(String.class)
+        .paramLabel(text.paramLabel())
+        .description(text.description())
+        .build();
+  }
+
+  private static Optional<String> valueOf(OptionSpec option) {
+    return Optional.ofNullable(option.getValue());
   }
 
   final FindLeasesRequest.Builder toSearch() {
@@ -81,10 +82,8 @@ abstract class SearchCommand extends LookupCommand {
     }
     FindLeasesRequest.Builder request = FindLeasesRequest.newBuilder().setLimit(limit);
     Optional.ofNullable(value()).ifPresent(request::setAny);
-    Optional.ofNullable(remoteId).ifPresent(request::setRemoteId);
-    Optional.ofNullable(interfaceId).ifPresent(request::setInterfaceId);
-    Optional.ofNullable(subscriberId).ifPresent(request::setSubscriberId);
-    Optional.ofNullable(hostname).ifPresent(request::setHostname);
+    textOptions.forEach(
+        (field, option) -> valueOf(option).ifPresent(text -> field.set(request, text)));
     return request;
   }
 
@@ -92,10 +91,7 @@ abstract class SearchCommand extends LookupCommand {
   Map<String, Optional<String>> arguments() {
     Map<String, Optional<String>> arguments = new LinkedHashMap<>();
     arguments.put("VALUE", Optional.ofNullable(value()));
-    arguments.put("--remote-id", Optional.ofNullable(remoteId));
-    arguments.put("--interface-id", Optional.ofNullable(interfaceId));
-    arguments.put("--subscriber-id", Optional.ofNullable(subscriberId));
-    arguments.put("--hostname", Optional.ofNullable(hostname));
+    textOptions.values().forEach(option -> arguments.put(option.longestName(), valueOf(option)));
     return arguments;
   }
 

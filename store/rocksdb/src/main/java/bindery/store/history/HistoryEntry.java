@@ -15,8 +15,10 @@ import bindery.store.model.StoreException;
 import bindery.store.model.Topology;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.row.BindingKey;
+import bindery.store.row.ClientIdentifiers;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
+import bindery.store.row.SearchIndexKeys;
 import bindery.store.scan.BindingSelector;
 import com.google.protobuf.ByteString;
 import java.util.LinkedHashMap;
@@ -65,6 +67,28 @@ public record HistoryEntry(HistoryRecord record) {
   public List<byte[]> indexKeys(byte[] key) {
     KeyRange index = record.hasLate() ? HistoryKeys.LATE_INDEX_ROWS : HistoryKeys.INDEX_ROWS;
     return leases().stream().map(lease -> HistoryKeys.index(index, lease, key)).toList();
+  }
+
+  /** Returns the keys of the rows that this record has in the search index under its key. */
+  public List<byte[]> searchKeys(byte[] key) {
+    if (!record.getLate().getClient().isEmpty()) {
+      return List.of(SearchIndexKeys.ofLateUpdate(key, bytes(record.getLate().getClient())));
+    }
+    return record.hasPeriods() ? SearchIndexKeys.ofRecord(key, identifiers()) : List.of();
+  }
+
+  private ClientIdentifiers identifiers() {
+    EndedPeriods ended = record.getPeriods();
+    try {
+      return new ClientIdentifiers(
+          new Duid(bytes(ended.getClient())),
+          bytes(ended.getHardwareAddress()),
+          bytes(ended.getRelayData()),
+          ended.getRemoteIdsList().stream().map(id -> new RemoteId(bytes(id))).toList(),
+          ended.getPeriodsList().stream().map(LeasePeriod::getHostname).toList());
+    } catch (IllegalArgumentException e) {
+      throw corrupt(e);
+    }
   }
 
   /** Returns one period for each lease. A record that version 0.x wrote can list a lease twice. */

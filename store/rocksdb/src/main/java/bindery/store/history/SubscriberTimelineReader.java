@@ -2,23 +2,29 @@ package bindery.store.history;
 
 import bindery.model.Bytes;
 import bindery.model.Duid;
+import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.store.history.LeaseTimeline.Period;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
+import bindery.store.row.IndexedField;
+import bindery.store.row.KeyRange;
+import bindery.store.row.SearchIndexKeys;
+import bindery.store.row.SearchTerm;
 import bindery.store.scan.BytePattern;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Builds the {@link LeaseTimeline} of the periods that match a filter. History has no index for
- * clients, so a scan of its records first finds the leases.
+ * Builds the {@link LeaseTimeline} of the periods that match a filter. The caller first finds the
+ * leases, through the search index or by a scan of the records.
  *
  * <p>Times are seconds since 2000. Serves one lookup, on a snapshot that the caller holds.
  */
@@ -52,10 +58,42 @@ public final class SubscriberTimelineReader {
   }
 
   /**
-   * Adds the leases of the matching periods that have ended.
+   * Adds the leases of the matching periods that have ended. Needs a complete search index.
+   *
+   * @param terms each matching record has one of them, or a lease that overlaps one of the prefixes
+   * @param onRow may pause the search, or throw to abort it
+   */
+  public void search(
+      List<SearchTerm> terms, List<Ipv6Prefix> prefixes, long from, long to, Runnable onRow) {
+    long earliestEnd = timeline.earliestEnd(from);
+    Consumer<byte[]> addRecord =
+        index -> {
+          if (HistoryKeys.time(index) >= earliestEnd) {
+            addPeriods(HistoryEntry.decode(timeline.record(index)), earliestEnd, to);
+          }
+        };
+    for (Ipv6Prefix prefix : prefixes) {
+      for (LeaseKey lease : RelatedLeaseFinder.find(pinned.reader(), prefix)) {
+        visitIndex(HistoryKeys.rowsOf(lease), onRow, addRecord);
+      }
+    }
+    for (SearchTerm term : terms) {
+      visitIndex(term.rowsIn(SearchIndexKeys.RECORD_ROWS), onRow, addRecord);
+    }
+    if (hasAllClients()) {
+      for (Bytes client : clients) {
+        SearchTerm term = IndexedField.LATE_CLIENT.term(client);
+        visitIndex(term.rowsIn(SearchIndexKeys.RECORD_ROWS), onRow, this::addLateUpdate);
+      }
+    } else {
+      visitIndex(HistoryKeys.LATE_INDEX_ROWS, onRow, this::addLateUpdate);
+    }
+  }
+
+  /**
+   * Like {@link #search}, but reads all records from the start of the range.
    *
    * @param patterns each matching record contains one of them
-   * @param onRow may pause the scan, or throw to abort it
    */
   public void scan(List<BytePattern> patterns, long from, long to, Runnable onRow) {
     long earliestEnd = timeline.earliestEnd(from);
@@ -66,16 +104,30 @@ public final class SubscriberTimelineReader {
         onRow.run();
         int size = rows.readValue();
         if (BytePattern.anyOccursIn(patterns, rows.value(), size)) {
-          HistoryEntry entry = HistoryEntry.decode(Arrays.copyOf(rows.value(), size));
-          for (Period period : timeline.recorded(entry, lease -> true)) {
-            if (filter.test(period)) {
-              addIfInRange(period, earliestEnd, to);
-            }
-          }
+          addPeriods(HistoryEntry.decode(Arrays.copyOf(rows.value(), size)), earliestEnd, to);
         }
       }
     }
-    addLateUpdates(onRow);
+    if (!clients.isEmpty()) {
+      visitIndex(HistoryKeys.LATE_INDEX_ROWS, onRow, this::addLateUpdate);
+    }
+  }
+
+  private void visitIndex(KeyRange range, Runnable onRow, Consumer<byte[]> visitor) {
+    try (RangeScan index = new RangeScan(pinned, ColumnFamily.HISTORY, false, 0, List.of(range))) {
+      while (hasRoom() && index.next()) {
+        onRow.run();
+        visitor.accept(index.copyKey());
+      }
+    }
+  }
+
+  private void addPeriods(HistoryEntry entry, long from, long to) {
+    for (Period period : timeline.recorded(entry, lease -> true)) {
+      if (filter.test(period)) {
+        addIfInRange(period, from, to);
+      }
+    }
   }
 
   private void addIfInRange(Period period, long from, long to) {
@@ -87,20 +139,17 @@ public final class SubscriberTimelineReader {
   }
 
   // A grant that arrived too late has no period, but it makes its time unknown.
-  private void addLateUpdates(Runnable onRow) {
-    try (RangeScan index =
-        RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.LATE_INDEX_ROWS)) {
-      while (!clients.isEmpty() && hasRoom() && index.next()) {
-        onRow.run();
-        HistoryEntry late = HistoryEntry.decode(timeline.record(index.copyKey()));
-        // Once the set of clients has reached its limit, it may be incomplete, so every update
-        // counts.
-        if (clients.size() >= LEASES_MAX
-            || clients.contains(Bytes.wrap(late.record().getLate().getClient().toByteArray()))) {
-          leases.addAll(late.leases());
-        }
-      }
+  private void addLateUpdate(byte[] indexKey) {
+    HistoryEntry late = HistoryEntry.decode(timeline.record(indexKey));
+    if (!hasAllClients()
+        || clients.contains(Bytes.wrap(late.record().getLate().getClient().toByteArray()))) {
+      leases.addAll(late.leases());
     }
+  }
+
+  // Once the set of clients has reached its limit, it may be incomplete, so every update counts.
+  private boolean hasAllClients() {
+    return clients.size() < LEASES_MAX;
   }
 
   /** Returns the timeline of the added leases. Call it once. */

@@ -19,7 +19,7 @@ public enum ColumnFamily {
   LINK("link", false),
   SOURCE("source", true),
   META("meta", true),
-  /** Ended lease periods and former links by time, and an index by lease. */
+  /** Ended lease periods and former links by time, their index by lease, and the search index. */
   HISTORY("history", false);
 
   private final String label;

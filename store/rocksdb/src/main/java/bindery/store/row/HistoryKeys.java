@@ -12,6 +12,9 @@ public final class HistoryKeys {
   private static final int LATE_INDEX = 3;
   private static final int RECORD_SIZE = 17;
 
+  /** Each key of a record or of a row that points to one ends with its time and serial number. */
+  static final int SUFFIX_SIZE = 2 * Long.BYTES;
+
   public static final KeyRange RECORDS = KeyRange.of(new byte[] {RECORD});
 
   public static final KeyRange INDEX_ROWS = KeyRange.of(new byte[] {INDEX});
@@ -41,6 +44,11 @@ public final class HistoryKeys {
         .toArray();
   }
 
+  /** Returns a lease's rows within {@link #INDEX_ROWS}. */
+  public static KeyRange rowsOf(LeaseKey lease) {
+    return KeyRange.of(indexPrefix(INDEX_ROWS, lease));
+  }
+
   /** Returns the lease in an index key. */
   public static LeaseKey lease(byte[] index) {
     return Keys.parseLease(Arrays.copyOfRange(index, 1, 1 + Keys.LEASE_SIZE));
@@ -48,12 +56,15 @@ public final class HistoryKeys {
 
   /** Returns the time of the record that an index key refers to, in seconds since 2000. */
   public static long time(byte[] index) {
-    return ByteBuffer.wrap(index).getLong(1 + Keys.LEASE_SIZE);
+    return ByteBuffer.wrap(index).getLong(index.length - SUFFIX_SIZE);
   }
 
   /** Returns the key of the record that an index key refers to. */
   public static byte[] recordOf(byte[] index) {
-    byte[] record = Arrays.copyOfRange(index, Keys.LEASE_SIZE, index.length);
+    if (index.length <= RECORD_SIZE) {
+      throw Keys.corrupt("history index key", index, "the time and serial number of a record");
+    }
+    byte[] record = Arrays.copyOfRange(index, index.length - RECORD_SIZE, index.length);
     record[0] = RECORD;
     return record;
   }

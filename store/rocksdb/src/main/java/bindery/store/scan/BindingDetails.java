@@ -7,6 +7,7 @@ import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingRecord;
+import bindery.store.row.ClientIdentifiers;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import bindery.store.row.StoredLease;
@@ -33,8 +34,26 @@ public record BindingDetails(
    */
   public record LeaseDetails(StoredLease stored, int iaid, long subnetId, List<Integer> sources) {}
 
+  /** Returns the identifiers, without the host names of the leases. */
+  public ClientIdentifiers identifiers() {
+    return identifiers(List.of());
+  }
+
+  /** Returns the identifiers of one of the leases. */
+  public ClientIdentifiers identifiers(StoredLease lease) {
+    return identifiers(List.of(lease.description().hostname()));
+  }
+
+  private ClientIdentifiers identifiers(List<String> hostnames) {
+    return new ClientIdentifiers(key.client(), hardwareAddress, relayData, remoteIds, hostnames);
+  }
+
   static BindingDetails decode(BindingKey key, byte[] row, AnswerClocks clocks) {
-    BindingRecord binding = clocks.toClusterTime(BindingCodec.decode(key, row));
+    return of(BindingCodec.decode(key, row), clocks);
+  }
+
+  static BindingDetails of(BindingRecord stored, AnswerClocks clocks) {
+    BindingRecord binding = clocks.toClusterTime(stored);
     List<LeaseDetails> leases = new ArrayList<>(binding.leases().size());
     for (LeaseRecord lease : binding.leases().values()) {
       leases.add(
@@ -45,7 +64,7 @@ public record BindingDetails(
               lease.sources().stream().map(LeaseSource::id).toList()));
     }
     return new BindingDetails(
-        key,
+        binding.key(),
         binding.hardwareAddress(),
         binding.relayData(),
         binding.relayIds(),

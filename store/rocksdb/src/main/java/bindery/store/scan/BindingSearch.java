@@ -8,19 +8,27 @@ import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
+import bindery.store.rocks.RowBounds;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.AnswerClocks;
+import bindery.store.row.BindingCodec;
 import bindery.store.row.BindingKey;
+import bindery.store.row.BindingRecord;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.EncodedClientData;
+import bindery.store.row.IndexedField;
 import bindery.store.row.KeyRange;
 import bindery.store.row.Keys;
 import bindery.store.row.LeaseRow;
+import bindery.store.row.SearchIndexKeys;
+import bindery.store.row.SearchTerm;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -28,7 +36,7 @@ import java.util.function.Function;
  * are included.
  *
  * <p>Methods block, and return false if the visitor stopped the search. Range reads bypass the
- * block cache. Not thread-safe.
+ * block cache, except those of the search index. Not thread-safe.
  */
 public final class BindingSearch {
   // An iterator pins memtables and files, and a visitor may wait for a slow client.
@@ -43,6 +51,7 @@ public final class BindingSearch {
   private final RowReader reader;
   private final Runnable onRow;
   private final AnswerClocks clocks;
+  private final boolean hasSearchIndex;
 
   /** Receives the leases that a search finds. */
   @FunctionalInterface
@@ -56,11 +65,18 @@ public final class BindingSearch {
    *
    * @param onRow called for each row that is read; may pause the search, or throw to abort it
    */
-  public BindingSearch(PinnedSnapshot pinned, AnswerClocks clocks, Runnable onRow) {
+  public BindingSearch(
+      PinnedSnapshot pinned, AnswerClocks clocks, boolean hasSearchIndex, Runnable onRow) {
+    this.hasSearchIndex = hasSearchIndex;
     this.clocks = clocks;
     this.pinned = pinned;
     this.reader = pinned.reader();
     this.onRow = onRow;
+  }
+
+  /** Returns true if the search index is complete, so that {@link #byTerm} can be used. */
+  public boolean hasSearchIndex() {
+    return hasSearchIndex;
   }
 
   /** Visits every lease. */
@@ -139,16 +155,62 @@ public final class BindingSearch {
   }
 
   /**
-   * Returns the remote-IDs that the store may have for an ID of 1..1,020 octets without its
-   * enterprise number. Takes one seek for each enterprise number in use.
+   * Visits the leases of the bindings that have this term in the search index, each once. Some of
+   * them may lack the searched value.
    */
-  public List<RemoteId> withEachEnterprise(Bytes id) {
+  public boolean byTerm(SearchTerm term, Visitor visitor) {
+    KeyRange rows = term.rowsIn(SearchIndexKeys.BINDING_ROWS);
+    try (RangeScan scan = new RangeScan(pinned, ColumnFamily.HISTORY, false, 0, List.of(rows))) {
+      while (scan.next()) {
+        onRow.run();
+        byte[] indexKey = scan.copyKey();
+        BindingKey key = SearchIndexKeys.binding(indexKey);
+        BindingRecord binding = BindingCodec.decode(key, readRow(reader, key));
+        if (isFirstRow(indexKey, rows, binding)
+            && !visitLeases(BindingDetails.of(binding, clocks), visitor)) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  // A binding has two rows in the range if two of its host names have the same first label.
+  private static boolean isFirstRow(byte[] indexKey, KeyRange rows, BindingRecord binding) {
+    return SearchIndexKeys.ofBinding(binding).stream()
+        .noneMatch(
+            key -> !RowBounds.isBefore(key, rows.from()) && RowBounds.isBefore(key, indexKey));
+  }
+
+  /**
+   * Visits the leases of the bindings that have a remote-ID of 1..1,020 octets after any enterprise
+   * number, each once. Some of them may lack it.
+   */
+  public boolean byBareRemoteId(Bytes id, Visitor visitor) {
+    long enterpriseMax = hasSearchIndex ? IndexedField.ASSIGNED_ENTERPRISE_MAX : ENTERPRISE_MAX;
+    Set<RemoteId> searched = new HashSet<>();
+    // A binding may have the same ID under several enterprise numbers.
+    Visitor once =
+        (binding, lease) ->
+            binding.remoteIds().stream().anyMatch(searched::contains)
+                || visitor.visit(binding, lease);
+    for (RemoteId remote : withEachEnterprise(id, enterpriseMax)) {
+      if (!byRemoteId(remote, once)) {
+        return false;
+      }
+      searched.add(remote);
+    }
+    return !hasSearchIndex || byTerm(IndexedField.REMOTE_ID.termOfMainPart(id), once);
+  }
+
+  /** Returns the remote-IDs that the store may have. Takes a seek for each enterprise in use. */
+  private List<RemoteId> withEachEnterprise(Bytes id, long enterpriseMax) {
     byte[] first = Keys.remotePrefix(Keys.GLOBAL_SPACE, remoteId(0, id));
     byte[] target = Arrays.copyOf(first, ENTERPRISE_OFFSET + Integer.BYTES);
     List<RemoteId> candidates = new ArrayList<>();
     try (RangeScan scan = openRange(ColumnFamily.REMOTE, Arrays.copyOf(first, ENTERPRISE_OFFSET))) {
       long enterprise = -1;
-      while (enterprise < ENTERPRISE_MAX) {
+      while (enterprise < enterpriseMax) {
         ByteBuffer.wrap(target).putInt(ENTERPRISE_OFFSET, (int) (enterprise + 1));
         if (!scan.seek(target)) {
           break;

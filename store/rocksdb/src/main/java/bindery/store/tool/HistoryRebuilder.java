@@ -1,5 +1,6 @@
 package bindery.store.tool;
 
+import bindery.store.history.HistoryEntry;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
 import bindery.store.rocks.RocksDbHandle;
@@ -8,13 +9,14 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.row.MetaKey;
+import bindery.store.row.SearchIndexKeys;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Deletes unreadable history records, and rebuilds the history index from the others.
+ * Deletes unreadable history records, and rebuilds the indexes of the history from the others.
  *
  * <p>A record is lost if it is unreadable, or if only its index rows exist. Its key shows when its
  * periods ended, but not when they began. So all history up to the newest lost record becomes a
@@ -27,11 +29,13 @@ final class HistoryRebuilder {
 
   private final RocksDbHandle database;
   private final long now;
+  private final boolean hasSearchIndex;
   private OptionalLong lostUntil = OptionalLong.empty();
 
   HistoryRebuilder(RocksDbHandle database, long now) {
     this.database = database;
     this.now = now;
+    hasSearchIndex = database.reader().rules().indexesSearchKeys();
   }
 
   /** Returns the end of the gap; empty if no record was lost. */
@@ -40,6 +44,7 @@ final class HistoryRebuilder {
       RowRewriter.rewrite(
           database, ColumnFamily.HISTORY, index, (key, row, batch) -> deleteIndexRow(key, batch));
     }
+    RowRewriter.deleteAll(database, ColumnFamily.HISTORY, SearchIndexKeys.RECORD_ROWS);
     RowRewriter.rewrite(database, ColumnFamily.HISTORY, HistoryKeys.RECORDS, this::indexOrDelete);
     lostUntil.ifPresent(this::addGap);
     return lostUntil;
@@ -58,7 +63,11 @@ final class HistoryRebuilder {
 
   private void indexOrDelete(byte[] key, byte[] row, RowBatch batch) {
     try {
-      HistoryVerifier.indexKeys(key, row).forEach(index -> batch.put(ColumnFamily.HISTORY, index));
+      HistoryEntry entry = HistoryVerifier.decodeFully(row);
+      entry.indexKeys(key).forEach(index -> batch.put(ColumnFamily.HISTORY, index));
+      if (hasSearchIndex) {
+        entry.searchKeys(key).forEach(index -> batch.put(ColumnFamily.HISTORY, index));
+      }
     } catch (StoreException e) {
       batch.delete(ColumnFamily.HISTORY, key);
       noteLoss(key);

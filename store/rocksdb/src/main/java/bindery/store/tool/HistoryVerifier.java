@@ -10,20 +10,23 @@ import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
-import java.util.List;
 
 /** Checks that every history record is readable and that the index by lease matches the records. */
 final class HistoryVerifier {
   private HistoryVerifier() {}
 
-  static void verify(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
+  static void verify(
+      PinnedSnapshot pinned,
+      VerificationErrors errors,
+      ContentHasher hasher,
+      SearchIndexVerifier searchIndex) {
     long indexed = 0;
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
       while (scan.next()) {
         byte[] key = scan.copyKey();
         byte[] row = scan.copyValue();
         hasher.addHistory(key, row);
-        indexed += verifyRecord(pinned.reader(), key, row, errors);
+        indexed += verifyRecord(pinned.reader(), key, row, errors, searchIndex);
       }
     }
     long indexRows = 0;
@@ -42,22 +45,25 @@ final class HistoryVerifier {
     }
   }
 
-  /**
-   * Returns the keys of a record's index rows, or throws {@link StoreException} if it is
-   * unreadable.
-   */
-  static List<byte[]> indexKeys(byte[] key, byte[] row) {
+  /** Decodes every field of a record, or throws {@link StoreException} if it is unreadable. */
+  static HistoryEntry decodeFully(byte[] row) {
     HistoryEntry entry = HistoryEntry.decode(row);
-    var unused = entry.formerBinding(); // decodes every field
-    return entry.indexKeys(key);
+    var unused = entry.formerBinding();
+    return entry;
   }
 
   /** Returns how many index rows of the record exist. */
   private static int verifyRecord(
-      RowReader reader, byte[] key, byte[] row, VerificationErrors errors) {
+      RowReader reader,
+      byte[] key,
+      byte[] row,
+      VerificationErrors errors,
+      SearchIndexVerifier searchIndex) {
     int indexed = 0;
     try {
-      for (byte[] index : indexKeys(key, row)) {
+      HistoryEntry entry = decodeFully(row);
+      searchIndex.expect(key, entry);
+      for (byte[] index : entry.indexKeys(key)) {
         if (reader.get(ColumnFamily.HISTORY, index) != null) {
           indexed++;
         } else {

@@ -16,6 +16,10 @@ final class RowRewriter {
 
   private RowRewriter() {}
 
+  static void deleteAll(RocksDbHandle database, ColumnFamily family, KeyRange range) {
+    rewrite(database, family, range, (key, row, batch) -> batch.delete(family, key));
+  }
+
   /** Visits the rows as they were before the call. All changes are visible when it returns. */
   static void rewrite(
       RocksDbHandle database, ColumnFamily family, KeyRange range, Visitor visitor) {

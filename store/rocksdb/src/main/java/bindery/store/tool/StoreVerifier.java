@@ -44,6 +44,7 @@ public final class StoreVerifier {
   private final long latestPurge;
   private final VerificationErrors errors = new VerificationErrors();
   private final ContentHasher hasher = new ContentHasher();
+  private final SearchIndexVerifier searchIndex;
   private long bindings;
   private long leases;
   private long relayRows;
@@ -58,6 +59,7 @@ public final class StoreVerifier {
     // time later than now.
     latestPurge = HistoryCoverage.lastGapEnd(pinned.reader()) == 0 ? now : Long.MAX_VALUE;
     reader = pinned.reader();
+    searchIndex = new SearchIndexVerifier(pinned, errors);
   }
 
   /**
@@ -92,7 +94,8 @@ public final class StoreVerifier {
               verifier.scheduledRows);
       verifier.verifyLinks();
       verifier.verifySources();
-      HistoryVerifier.verify(pinned, verifier.errors, verifier.hasher);
+      HistoryVerifier.verify(pinned, verifier.errors, verifier.hasher, verifier.searchIndex);
+      verifier.searchIndex.verify();
       verifier.hasher.addCluster(verifier.reader);
       return new Report(
           view.revision(),
@@ -165,6 +168,7 @@ public final class StoreVerifier {
       verifyLease(binding, lease);
     }
     verifyScheduledExpiry(binding);
+    searchIndex.expect(binding);
   }
 
   private void verifyRelays(BindingRecord binding, int format) {

@@ -25,6 +25,7 @@ import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
 import bindery.store.row.LeaseRow;
 import bindery.store.row.MetaKey;
+import bindery.store.row.SearchIndexKeys;
 import bindery.store.row.Tombstone;
 import com.google.protobuf.ByteString;
 import java.nio.file.Path;
@@ -174,6 +175,24 @@ final class StoreSalvageTest {
         ColumnFamily.HISTORY,
         HistoryKeys.INDEX_ROWS,
         (key, row, batch) -> batch.delete(ColumnFamily.HISTORY, key));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void missingOrSurplusSearchIndexRows_areUndone(boolean isMissing) {
+    for (KeyRange range : SearchIndexKeys.RANGES) {
+      assertUndone(
+          ColumnFamily.HISTORY,
+          range,
+          (key, row, batch) -> {
+            if (isMissing) {
+              batch.delete(ColumnFamily.HISTORY, key);
+            } else {
+              key[1] ^= 1; // another value
+              batch.put(ColumnFamily.HISTORY, key);
+            }
+          });
+    }
   }
 
   @Test

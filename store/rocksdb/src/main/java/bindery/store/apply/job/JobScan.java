@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Predicate;
 
 /**
- * Scans bindings or leases in key order for one background job step, up to the {@link JobLimits},
- * and records where it stopped.
+ * Scans rows in key order for one background job step, up to the {@link JobLimits}, and records
+ * where it stopped.
  *
  * @param cursor the key at which the next step starts; empty if the scan reached the end
  * @param visited the number of rows visited
@@ -43,11 +43,11 @@ record JobScan(ByteString cursor, int visited, int changed) {
   // decodes, not on the number of rows.
   private static final int LEASES_PER_READ = 16;
 
-  private interface RowVisitor {
+  interface RowVisitor {
     Cost visit(byte[] key, byte[] value);
   }
 
-  private record Cost(int reads, int writes) {
+  record Cost(int reads, int writes) {
     static Cost of(int leases, int writes) {
       return new Cost(leases / LEASES_PER_READ, writes);
     }
@@ -141,7 +141,8 @@ record JobScan(ByteString cursor, int visited, int changed) {
         });
   }
 
-  private static JobScan scan(
+  /** Scans any rows from the given key. */
+  static JobScan scan(
       RowReader reader,
       Overlay overlay,
       ColumnFamily family,
