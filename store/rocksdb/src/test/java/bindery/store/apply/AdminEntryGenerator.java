@@ -10,7 +10,6 @@ import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Settings;
 import bindery.log.v1.Skipped;
-import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import com.google.protobuf.ByteString;
 
@@ -22,8 +21,8 @@ final class AdminEntryGenerator {
     this.dice = dice;
   }
 
-  Command.Builder bootstrap() {
-    Command.Builder command = ApplyFixture.level(BindingStore.LEVEL_SUPPORTED);
+  Command.Builder bootstrap(int level) {
+    Command.Builder command = ApplyFixture.level(level);
     command
         .getSetClusterBuilder()
         .setSettings(settings())

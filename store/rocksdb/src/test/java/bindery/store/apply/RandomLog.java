@@ -1,5 +1,7 @@
 package bindery.store.apply;
 
+import static bindery.store.BindingStore.LEVEL_MIN;
+import static bindery.store.BindingStore.LEVEL_SUPPORTED;
 import static bindery.store.apply.LogEntryArbitraries.FEEDERS;
 
 import bindery.log.v1.Command;
@@ -25,13 +27,15 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 
 /**
  * Generates a log with every kind of entry from a seed, and applies it to a store. Like a real
  * node, it reads sessions, jobs and conflicts from that store, so it needs no model of the rules.
  *
  * <p>The seed also decides how many feeders there are, whether one is a guest, whether clocks go
- * wrong, and whether entries are split into several writes.
+ * wrong, and whether entries are split into several writes. Every third log begins at the lowest
+ * level, and raises it in one of its first {@value #LENGTH} entries.
  */
 public final class RandomLog {
   public static final int LENGTH = 60;
@@ -44,6 +48,7 @@ public final class RandomLog {
   static final FeederName GUEST = new FeederName("kea", "guest");
 
   private static final int DAY = 86_400;
+  private static final int FIRST_RANDOM_ENTRY = 3;
 
   private final Dice dice;
   private final ExchangeGenerator exchanges;
@@ -52,6 +57,8 @@ public final class RandomLog {
   private final boolean reportsClocks;
   private final boolean splitsEntries;
   private final boolean hasTwoHosts;
+  // The index of the entry that sets the highest level.
+  private final int finalizeIndex;
   private final List<FeederName> feeders;
   private final Map<FeederName, Integer> clockErrors = new HashMap<>();
   private final List<Entry> entries = new ArrayList<>();
@@ -79,6 +86,8 @@ public final class RandomLog {
     if (hasTwoHosts) {
       feeders.add(dice.below(feeders.size() + 1), GUEST);
     }
+    finalizeIndex =
+        seed % 3 == 0 ? new SplittableRandom(seed).nextInt(FIRST_RANDOM_ENTRY, LENGTH) : 0;
   }
 
   /** Opens a store with the limits that this log needs. */
@@ -139,9 +148,12 @@ public final class RandomLog {
   private Command.Builder next(StoreView view) {
     Command.Builder command = Command.newBuilder();
     if (entries.isEmpty()) {
-      return admin.bootstrap();
+      return admin.bootstrap(finalizeIndex == 0 ? LEVEL_SUPPORTED : LEVEL_MIN);
     }
-    if (entries.size() <= 2) {
+    if (entries.size() == finalizeIndex) {
+      return ApplyFixture.level(LEVEL_SUPPORTED);
+    }
+    if (entries.size() < FIRST_RANDOM_ENTRY) {
       return command.setPutLink(admin.putLink(entries.size(), view));
     }
     if (!view.jobs().isEmpty()) {
