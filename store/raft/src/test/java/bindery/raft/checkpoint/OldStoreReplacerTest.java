@@ -64,12 +64,16 @@ class OldStoreReplacerTest {
   }
 
   private static void assertConverted(TestCluster cluster, Path data) throws Exception {
+    assertReplaced(cluster, data, BindingStore.LEVEL_MIN);
+  }
+
+  private static void assertReplaced(TestCluster cluster, Path data, int level) throws Exception {
     Replica n1 = cluster.start("n1");
     TestCluster.propose(n1, TestCluster.link("new"));
     n1.barrier().get(TestCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     assertThat(TestCluster.links(n1)).containsOnly("flushed", "logged", "new");
     try (StoreView view = n1.store().view()) {
-      assertThat(view.level()).isEqualTo(BindingStore.LEVEL_MIN);
+      assertThat(view.level()).isEqualTo(level);
     }
     assertThat(StoreMigration.readLevel(data.resolve(OLD_STORE))).isEqualTo(OldLevel.LEVEL);
     assertThat(data.resolve("converting")).doesNotExist();
@@ -197,7 +201,7 @@ class OldStoreReplacerTest {
   @Test
   void member_whosePeersHaveASupportedLevel_fetchesTheirStore() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
-      assertConverted(cluster, killWithOldStore(cluster));
+      assertReplaced(cluster, killWithOldStore(cluster), BindingStore.LEVEL_SUPPORTED);
     }
   }
 
