@@ -7,6 +7,7 @@ import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceGapRows;
 
 /**
  * Runs the one-time steps of the log entry that raises the level of a running cluster. A step that
@@ -20,6 +21,9 @@ record LevelSteps(RowReader reader, RowBatch batch, ClusterTime time) {
       PendingJobs jobs = new PendingJobs(reader);
       var unused = jobs.add(Job.newBuilder().setIndexing(Indexing.getDefaultInstance()));
       jobs.writeTo(batch);
+    }
+    if (rules.keepsGapsForEachSource() && !reader.rules().keepsGapsForEachSource()) {
+      SourceGapRows.splitBySource(reader, batch);
     }
   }
 }

@@ -17,7 +17,7 @@ import bindery.store.model.Topology;
 import bindery.store.rocks.RowReader;
 import bindery.store.row.LeaseRecord;
 import bindery.store.source.SourceActivity;
-import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceGapRows;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ final class SourceCoverage {
   private final RowReader reader;
   private final List<Source> sources;
   private final long now;
-  private final List<SourceGap> gaps;
+  private final SourceGapRows gaps;
   private final Map<Integer, String> names = new HashMap<>();
   private final Map<String, List<Unknown>> gapsBySource = new HashMap<>();
 
@@ -57,8 +57,8 @@ final class SourceCoverage {
     this.reader = reader;
     this.sources = sources;
     this.now = now;
-    gaps = SourceGapLog.read(reader);
-    gaps.stream()
+    gaps = new SourceGapRows(reader);
+    gaps.shared().stream()
         .filter(gap -> gap.getReason() == SourceGap.Reason.REMOVED)
         .forEach(gap -> names.put(gap.getSourceId(), gap.getSource()));
     sources.forEach(source -> names.put(source.getId(), source.getName()));
@@ -155,8 +155,8 @@ final class SourceCoverage {
 
   private List<Unknown> gapsOf(Set<String> serving) {
     List<Unknown> unknown = new ArrayList<>();
-    for (SourceGap gap : gaps) {
-      if (gap.getSource().isEmpty() || serving.contains(gap.getSource())) {
+    for (String name : Stream.concat(Stream.of(""), serving.stream()).distinct().toList()) {
+      for (SourceGap gap : gaps.of(name)) {
         switch (gap.getReason()) {
           case NOT_FED -> unknown.add(of(gap, Reason.SOURCE_NOT_FED));
           case SILENT -> unknown.add(of(gap, Reason.SOURCE_SILENT));
@@ -242,10 +242,10 @@ final class SourceCoverage {
   private List<Unknown> absences(String name) {
     List<Unknown> absences = new ArrayList<>();
     long removed = 0;
-    for (SourceGap gap : gaps) {
-      if (gap.getSource().equals(name) && gap.getReason() == SourceGap.Reason.ABSENT) {
+    for (SourceGap gap : gaps.of(name)) {
+      if (gap.getReason() == SourceGap.Reason.ABSENT) {
         absences.add(of(gap, Reason.NO_SOURCE));
-      } else if (gap.getSource().equals(name) && gap.getReason() == SourceGap.Reason.REMOVED) {
+      } else if (gap.getReason() == SourceGap.Reason.REMOVED) {
         removed = gap.getSince();
       }
     }
@@ -258,7 +258,7 @@ final class SourceCoverage {
   private SourceActivity activity(String name) {
     return SourceActivity.of(
         sources.stream().filter(source -> source.getName().equals(name)).findAny().orElse(null),
-        gaps.stream().filter(gap -> gap.getSource().equals(name)).toList());
+        gaps.of(name));
   }
 
   private static List<Unknown> intersect(List<Unknown> one, List<Unknown> other) {

@@ -33,7 +33,7 @@ public enum MetaKey {
   CLOCK_JUMP("clock-jump"),
   /** The cluster time at which the loss of committed updates was last found. */
   DATA_LOST("data-lost"),
-  /** The times in which sources may have missed updates; see {@code SourceGapLog}. */
+  /** The gaps of sources that have no row of their own; see {@code SourceGapRows}. */
   SOURCE_GAPS("source-gaps"),
   /** Present if a binding carried a relay-ID; see {@code CarriedIdTracker}. */
   CARRIED_RELAY_ID("carried-relay-id"),

@@ -24,6 +24,7 @@ import bindery.store.row.RowEncoder;
 import bindery.store.row.Tombstone;
 import bindery.store.source.LeaseCounts;
 import bindery.store.source.PendingJobs;
+import bindery.store.source.SourceGapRows;
 import bindery.store.source.SourceRecord;
 import java.security.MessageDigest;
 import java.util.List;
@@ -134,6 +135,7 @@ final class ContentHasher {
             new byte[] {SourceLinks.KEY_TYPE},
             new byte[] {LeaseCounts.KEY_TYPE},
             new byte[] {LinkOutliers.KEY_TYPE},
+            new byte[] {SourceGapRows.KEY_TYPE},
             new byte[] {RelayLinks.KEY_TYPE})) {
       try (RowIterator rows = reader.prefix(ColumnFamily.META, prefix)) {
         while (rows.next()) {

@@ -15,12 +15,10 @@ import bindery.log.v1.RemoveSource;
 import bindery.log.v1.Settings;
 import bindery.model.Bytes;
 import bindery.store.StoreSamples;
-import bindery.store.StoreView;
 import bindery.store.apply.ApplyFixture;
-import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.row.ColumnFamily;
-import bindery.store.row.MetaKey;
 import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceGapRows;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -233,21 +231,8 @@ final class SourceCoverageTest extends TimelineTestBase {
     send(kea, 50, alive(0));
     Bytes withGap = cluster.verify().contentHash();
 
-    StoreView view = cluster.view();
-    PinnedSnapshot pinned = view.pin();
-    try (view) {
-      pinned
-          .reader()
-          .database()
-          .write(
-              pinned
-                  .reader()
-                  .database()
-                  .newBatch()
-                  .delete(ColumnFamily.META, MetaKey.SOURCE_GAPS.toBytes()));
-    } finally {
-      pinned.release();
-    }
+    byte[] key = {SourceGapRows.KEY_TYPE, 'k', 'e', 'a'};
+    cluster.writeRows((rows, batch) -> batch.delete(ColumnFamily.META, key));
 
     assertThat(cluster.verify().contentHash()).isNotEqualTo(withGap);
   }

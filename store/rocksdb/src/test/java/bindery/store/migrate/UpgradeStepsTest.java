@@ -14,7 +14,7 @@ import bindery.store.rocks.MetaRowCodec;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
 import bindery.store.source.PendingJobs;
-import bindery.store.source.SourceGapLog;
+import bindery.store.source.SourceGapRows;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,7 +89,7 @@ class UpgradeStepsTest {
     upgrade(9, 10);
 
     List<SourceGap> gaps = new ArrayList<>();
-    cluster.writeRows((rows, batch) -> gaps.addAll(SourceGapLog.read(rows)));
+    cluster.writeRows((rows, batch) -> gaps.addAll(new SourceGapRows(rows).of("kea")));
     assertThat(gaps)
         .containsExactly(
             SourceGap.newBuilder()

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests which gaps are joined when the log is full. The recorded logs never have that many gaps.
- * These results are released, and must not change.
+ * Tests which gaps are joined when the one row of level 11 is full. The recorded logs never have
+ * that many gaps. These results are released, and must not change.
  */
 final class SourceGapLogTest {
   private static final long FIRST = 1_750_000_000L;
@@ -89,7 +89,7 @@ final class SourceGapLogTest {
             database.write(log::writeTo);
           });
       List<SourceGap> after = new ArrayList<>();
-      read(database, reader -> after.addAll(SourceGapLog.read(reader)));
+      read(database, reader -> after.addAll(new SourceGapRows(reader).shared()));
       return after;
     }
   }
