@@ -71,7 +71,7 @@ public final class QueryStoreFixture implements AutoCloseable {
     return bootstrap(BindingStore.LEVEL_SUPPORTED);
   }
 
-  private QueryStoreFixture bootstrap(int level) {
+  public QueryStoreFixture bootstrap(int level) {
     var unused =
         apply(
             Command.newBuilder()

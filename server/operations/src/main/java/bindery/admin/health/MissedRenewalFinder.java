@@ -125,7 +125,8 @@ final class MissedRenewalFinder {
   private void sample(StoreView view, List<Source> sources, long start) {
     // After an error, such as a damaged file, the next try is a long pause later.
     nextSampleNanos = start + PAUSE_MAX.toNanos();
-    Map<Integer, List<LastGrant>> sample = view.sampleLastGrants();
+    Map<Integer, List<LastGrant>> sample =
+        view.sampleLastGrants(sources.stream().map(Source::getId).toList());
     for (Source source : sources) {
       Silence silence = silences.get(source.getId());
       if (silence != null) {
@@ -167,7 +168,7 @@ final class MissedRenewalFinder {
 
   /**
    * Returns true if the client should have renewed between these times, by the slowest common
-   * timer. Without a learned one, it may renew between a quarter and half of the lifetime. A client
+   * timer. Without a learned one, it may renew between a quarter and 80% of the lifetime. A client
    * with a shorter timer also renews at least once in that time.
    */
   private static boolean wasDue(LastGrant client, Map<Long, Long> ages, long after, long before) {
@@ -176,7 +177,7 @@ final class MissedRenewalFinder {
     }
     long lifetime = client.validEnd() - client.granted();
     long earliest = ages.getOrDefault(lifetime, lifetime / 4);
-    long latest = ages.getOrDefault(lifetime, lifetime / 2);
+    long latest = ages.getOrDefault(lifetime, lifetime * 4 / 5);
     // A learned age can be a little too high. The clients that have left a wave would then seem due
     // after its end.
     long margin = ROUNDING_SECONDS + earliest / DRIFT_DIVISOR;

@@ -42,9 +42,9 @@ final class GuestDiagnosticsTest {
   private static final int INFINITE = -1;
 
   private final Path directory;
-  private final QueryStoreFixture store;
+  private QueryStoreFixture store;
   private final NodeReport.Builder report = NodeReport.newBuilder();
-  private final Session first;
+  private Session first;
   private long epoch;
   private long now = NOW;
 
@@ -99,7 +99,11 @@ final class GuestDiagnosticsTest {
 
   GuestDiagnosticsTest(@TempDir Path directory) {
     this.directory = directory;
-    store = QueryStoreFixture.neverFed(directory);
+    start(QueryStoreFixture.neverFed(directory));
+  }
+
+  private void start(QueryStoreFixture empty) {
+    store = empty;
     store.link("a", List.of("2001:db8:a::/64"), List.of());
     store.link("b", List.of("2001:db8:b::/64"), List.of()).finishJobs();
     first = new Session(OpenSession.newBuilder().setFeeder(OWNER).setHost(1));
@@ -143,7 +147,7 @@ final class GuestDiagnosticsTest {
     owner.send(Item.newBuilder().setEndSync(EndSync.getDefaultInstance()));
     store.finishJobs();
     try (StoreView view = store.view()) {
-      assertThat(view.sampleLastGrants()).isEmpty();
+      assertThat(view.sampleLastGrants(List.of(view.sources().get(0).getId()))).isEmpty();
     }
   }
 
@@ -229,15 +233,18 @@ final class GuestDiagnosticsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "7 x\n", "\0\0\0\0"})
-  void lostOrDamagedListOfSmallLinks_keepsTheWarning(String content) throws IOException {
+  void lostOrDamagedListOfSmallLinks_ofLevel11_keepsTheWarning(String content, @TempDir Path other)
+      throws IOException {
+    store.close();
+    start(QueryStoreFixture.withoutIdentity(other).bootstrap(11));
     first.grant("b", 11, 2, LIFETIME);
     moveAndServeLinkA();
-    try (Stream<Path> files = Files.walk(directory)) {
+    try (Stream<Path> files = Files.walk(other)) {
       Files.writeString(
           files.filter(file -> file.endsWith("small-links")).findFirst().orElseThrow(), content);
     }
 
-    store.restart(directory);
+    store.restart(other);
 
     assertThat(warnings()).hasSize(1);
   }

@@ -21,14 +21,17 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests when a source gets the warning {@code no-renewals}. Times are seconds after the first
- * grants. With the usual lifetime, a renewal is overdue after half of it and a grace of 60 s.
+ * grants. Without a learned timer, a renewal is overdue after 80% of the lifetime and a grace of 60
+ * s.
  */
 final class MissedRenewalFinderTest {
   private static final int LIFETIME = 600;
-  private static final int OVERDUE = 370;
+  private static final int OVERDUE = 550;
   private static final int STEP = 10;
 
   private final MissedRenewalFinder finder = new MissedRenewalFinder(this::nanoTime);
@@ -156,7 +159,7 @@ final class MissedRenewalFinderTest {
   }
 
   @Test
-  void learnedTimer_replacesHalfOfTheLifetime() {
+  void learnedTimer_replacesTheAssumedOne() {
     grant(1, 20, LIFETIME);
     runUntil(100);
     grant(1, 20, LIFETIME);
@@ -165,6 +168,24 @@ final class MissedRenewalFinderTest {
 
     assertThat(runUntil(360)).isEmpty();
     assertThat(runUntil(370)).hasSize(1);
+  }
+
+  @Test
+  void lateTimerThatTheNodeHasNotSeenYet_doesNotWarn() {
+    grant(1, 40, LIFETIME);
+
+    assertThat(runUntil(LIFETIME * 3 / 4)).isEmpty();
+  }
+
+  @Test
+  void smallSource_isWatchedAmongManyOtherLinks() {
+    for (int link = 0; link < 400; link++) {
+      store.link("other" + link, List.of("3fff:%x::/64".formatted(link)), List.of());
+    }
+    store.finishJobs();
+    grant(1, 20, LIFETIME);
+
+    assertThat(runUntil(OVERDUE)).hasSize(1);
   }
 
   @Test
@@ -186,8 +207,8 @@ final class MissedRenewalFinderTest {
     runUntil(360);
     grant(1, 40, LIFETIME);
 
-    assertThat(runUntil(300 + OVERDUE - STEP)).isEmpty();
-    assertThat(runUntil(300 + OVERDUE)).hasSize(1);
+    assertThat(runUntil(660)).isEmpty();
+    assertThat(runUntil(670)).hasSize(1);
   }
 
   @Test
@@ -238,24 +259,27 @@ final class MissedRenewalFinderTest {
     store.finishJobs();
 
     try (StoreView view = store.view()) {
-      assertThat(view.sampleLastGrants()).isEmpty();
+      assertThat(view.sampleLastGrants(List.of(view.sources().get(0).getId()))).isEmpty();
     }
     assertThat(runUntil(LIFETIME)).hasSize(1);
   }
 
-  @Test
-  void clientThatRebindsAtAnotherSource_explainsTheSilence() {
+  // The source has no lease on link b, so its sample has only the client's old lease.
+  @ParameterizedTest
+  @ValueSource(strings = {"2001:db8:a::ffff", "2001:db8:b::1"})
+  void clientThatRebindsAtAnotherSource_explainsTheSilence(String address) {
+    store.link("b", List.of("2001:db8:b::/64"), List.of()).finishJobs();
     grant(1, 40, LIFETIME);
-    assertThat(runUntil(480)).hasSize(1);
+    assertThat(runUntil(OVERDUE)).hasSize(1);
 
-    Lease other = QueryStoreFixture.address("2001:db8:a::ffff", LIFETIME, LIFETIME);
+    Lease other = QueryStoreFixture.address(address, LIFETIME, LIFETIME);
     store
         .beginSync("successor")
         .feedInSync(
             "successor",
             exchange(1, LIFETIME).setLeases(0, other.toBuilder().setGranted(NOW + now)));
 
-    assertThat(runUntil(490)).isEmpty();
+    assertThat(runUntil(OVERDUE + STEP)).isEmpty();
     assertThat(runUntil(3 * LIFETIME)).isEmpty();
   }
 

@@ -9,8 +9,12 @@ import bindery.store.row.ColumnFamily;
 import bindery.store.row.LeaseRecord;
 import bindery.store.row.LeaseSource;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -53,6 +57,20 @@ public final class SourceLinks {
         .putInt(link)
         .putInt(source)
         .array();
+  }
+
+  /** Returns the ids of the links on which each source has held a lease, including deleted ones. */
+  public static Map<Integer, List<Integer>> bySource(RowReader reader) {
+    Map<Integer, List<Integer>> links = new HashMap<>();
+    try (RowIterator rows = reader.prefix(ColumnFamily.META, new byte[] {KEY_TYPE})) {
+      while (rows.next()) {
+        ByteBuffer key = ByteBuffer.wrap(rows.key());
+        links
+            .computeIfAbsent(key.getInt(SOURCE_OFFSET), unused -> new ArrayList<>())
+            .add(key.getInt(1));
+      }
+    }
+    return links;
   }
 
   /** Returns the ids of the sources that have held a lease on the link, including removed ones. */

@@ -33,7 +33,11 @@ public final class LifetimeSampler {
   public static Map<Integer, Duration> shortestCommonBySource(PinnedSnapshot pinned, long liveAt) {
     Map<Integer, List<Long>> lifetimes = new HashMap<>();
     List<LeaseRecord> sample = new ArrayList<>();
-    BindingSample.forEach(pinned, binding -> sample.addAll(binding.leases().values()));
+    BindingSample.forEach(
+        pinned,
+        BindingSample.allLinks(pinned),
+        BindingSample.BINDINGS_MAX,
+        binding -> sample.addAll(binding.leases().values()));
     for (LeaseRecord lease : sample) {
       if (lease.isLive(liveAt) && lease.validEnd() != Long.MAX_VALUE) {
         for (LeaseSource each : lease.sources()) {

@@ -94,7 +94,7 @@ final class RenewalAges {
           List<Timer> common = known.stream().filter(timer -> timer.votes >= VOTES_MIN).toList();
           long slowest = slowestOf(common, lifetime);
           // Clients that reconnect together twice have a common age too, but only once. So one wave
-          // must not lower the default, which is half of the lifetime.
+          // must not teach a timer below the usual one, which is half of the lifetime.
           if (slowest >= lifetime / 2 || common.stream().anyMatch(Timer::outlastsAWave)) {
             ages.put(lifetime, slowest);
           }
