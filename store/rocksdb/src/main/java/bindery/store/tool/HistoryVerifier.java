@@ -6,7 +6,6 @@ import bindery.store.history.HistoryEntry;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RangeScan;
-import bindery.store.rocks.RowReader;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
@@ -19,6 +18,7 @@ final class HistoryVerifier {
       PinnedSnapshot pinned,
       VerificationErrors errors,
       ContentHasher hasher,
+      IndexLookup indexes,
       SearchIndexVerifier searchIndex) {
     long indexed = 0;
     try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, HistoryKeys.RECORDS)) {
@@ -26,7 +26,7 @@ final class HistoryVerifier {
         byte[] key = scan.copyKey();
         byte[] row = scan.copyValue();
         hasher.addHistory(key, row);
-        indexed += verifyRecord(pinned.reader(), key, row, errors, searchIndex);
+        indexed += verifyRecord(indexes, key, row, errors, searchIndex);
       }
     }
     long indexRows = 0;
@@ -54,7 +54,7 @@ final class HistoryVerifier {
 
   /** Returns how many index rows of the record exist. */
   private static int verifyRecord(
-      RowReader reader,
+      IndexLookup indexes,
       byte[] key,
       byte[] row,
       VerificationErrors errors,
@@ -64,7 +64,7 @@ final class HistoryVerifier {
       HistoryEntry entry = decodeFully(row);
       searchIndex.expect(key, entry);
       for (byte[] index : entry.indexKeys(key)) {
-        if (reader.get(ColumnFamily.HISTORY, index) != null) {
+        if (indexes.has(ColumnFamily.HISTORY, index)) {
           indexed++;
         } else {
           errors.add(

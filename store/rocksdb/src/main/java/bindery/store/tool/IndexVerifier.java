@@ -24,9 +24,12 @@ final class IndexVerifier {
   private final RowReader reader;
   private final VerificationErrors errors;
   private final ContentHasher hasher;
+  private final IndexLookup indexes;
 
   /** Verifies a snapshot that the caller holds, and passes every tombstone to the hasher. */
-  IndexVerifier(PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher) {
+  IndexVerifier(
+      PinnedSnapshot pinned, VerificationErrors errors, ContentHasher hasher, IndexLookup indexes) {
+    this.indexes = indexes;
     this.pinned = pinned;
     this.reader = pinned.reader();
     this.errors = errors;
@@ -63,7 +66,7 @@ final class IndexVerifier {
           }
           hasher.add(Keys.space(key), lease, tombstone);
           byte[] expiry = Keys.expiry(tombstone.retainedFrom(), Keys.space(key), lease);
-          if (reader.get(ColumnFamily.EXPIRY, expiry) == null) {
+          if (!indexes.has(ColumnFamily.EXPIRY, expiry)) {
             errors.add(
                 "tombstone of "
                     + lease

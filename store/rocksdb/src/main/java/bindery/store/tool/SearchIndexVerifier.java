@@ -24,9 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Checks that the search index has exactly the rows that the bindings and history records need.
  * While the job that fills it is running, the rows ahead of its cursor may be missing.
  *
- * <p>The index is in the order of hashes, so a lookup of each row would read a block for each. The
- * class therefore compares a checksum of the expected keys with one of the stored keys, and looks
- * up rows only if the two differ.
+ * <p>It looks up rows only if their {@link KeyChecksum} is wrong.
  */
 final class SearchIndexVerifier {
   private final PinnedSnapshot pinned;
@@ -34,7 +32,8 @@ final class SearchIndexVerifier {
   private final VerificationErrors errors;
   private final boolean isIndexed;
   private final @Nullable Job job;
-  private long expectedChecksum;
+  private final KeyChecksum checksum =
+      new KeyChecksum(ColumnFamily.HISTORY, SearchIndexKeys.RANGES);
 
   /** Verifies a snapshot that the caller holds. */
   SearchIndexVerifier(PinnedSnapshot pinned, VerificationErrors errors) {
@@ -60,23 +59,11 @@ final class SearchIndexVerifier {
   }
 
   private void expect(List<byte[]> keys) {
-    for (byte[] key : keys) {
-      expectedChecksum += hash(key, key.length);
-    }
-  }
-
-  // The shift keeps the sum from being linear, so that two wrong rows do not cancel each other.
-  private static long hash(byte[] key, int size) {
-    long hash = size;
-    for (int i = 0; i < size; i++) {
-      hash = (hash + (key[i] & 0xff)) * 0x9e37_79b9_7f4a_7c15L;
-      hash ^= hash >>> Integer.SIZE;
-    }
-    return hash;
+    keys.forEach(checksum::expect);
   }
 
   void verify() {
-    if (storedChecksum() == expectedChecksum) {
+    if (checksum.matches(pinned)) {
       return;
     }
     reportStrayRows(SearchIndexKeys.BINDING_ROWS, ColumnFamily.BINDING, this::bindingKeyOf);
@@ -85,19 +72,6 @@ final class SearchIndexVerifier {
       reportMissingRows(ColumnFamily.BINDING, KeyRange.ALL);
       reportMissingRows(ColumnFamily.HISTORY, HistoryKeys.RECORDS);
     }
-  }
-
-  private long storedChecksum() {
-    long checksum = 0;
-    for (KeyRange range : SearchIndexKeys.RANGES) {
-      try (RangeScan scan = RangeScan.scanAll(pinned, ColumnFamily.HISTORY, range)) {
-        while (scan.next()) {
-          int size = scan.readKey();
-          checksum += hash(scan.key(), size);
-        }
-      }
-    }
-    return checksum;
   }
 
   private byte[] bindingKeyOf(byte[] indexKey) {

@@ -35,12 +35,16 @@ import java.util.List;
  * <p>The first pass decodes each binding and looks up its index rows. These are all distinct, so an
  * index with no more rows than were found has no orphans. Only an index with more is checked row by
  * row.
+ *
+ * <p>Most of those lookups are replaced by a {@link KeyChecksum}. If one is wrong, the verification
+ * runs again with real lookups, to name the rows.
  */
 public final class StoreVerifier {
   public static final int ERRORS_MAX = 100;
 
   private final RowReader reader;
   private final PinnedSnapshot pinned;
+  private final IndexLookup indexes;
   private final long latestPurge;
   private final VerificationErrors errors = new VerificationErrors();
   private final ContentHasher hasher = new ContentHasher();
@@ -53,7 +57,8 @@ public final class StoreVerifier {
   private long ownedRows;
   private long scheduledRows;
 
-  private StoreVerifier(PinnedSnapshot pinned, long now) {
+  private StoreVerifier(PinnedSnapshot pinned, long now, IndexLookup indexes) {
+    this.indexes = indexes;
     this.pinned = pinned;
     // If the history has a gap, cluster time may have been set back, so a purge may have run at a
     // time later than now.
@@ -83,29 +88,27 @@ public final class StoreVerifier {
   public static Report verify(StoreView view) {
     PinnedSnapshot pinned = view.pin();
     try {
-      StoreVerifier verifier = new StoreVerifier(pinned, view.clusterTime().second());
-      verifier.verifyBindings();
-      new IndexVerifier(pinned, verifier.errors, verifier.hasher)
-          .verify(
-              verifier.relayRows,
-              verifier.remoteRows,
-              verifier.clientRows,
-              verifier.ownedRows,
-              verifier.scheduledRows);
-      verifier.verifyLinks();
-      verifier.verifySources();
-      HistoryVerifier.verify(pinned, verifier.errors, verifier.hasher, verifier.searchIndex);
-      verifier.searchIndex.verify();
-      verifier.hasher.addCluster(verifier.reader);
-      return new Report(
-          view.revision(),
-          verifier.bindings,
-          verifier.leases,
-          verifier.errors.messages(),
-          verifier.hasher.finish());
+      long now = view.clusterTime().second();
+      IndexLookup optimistic = IndexLookup.optimistic(pinned);
+      Report report = new StoreVerifier(pinned, now, optimistic).run(view.revision());
+      return optimistic.wasRight()
+          ? report
+          : new StoreVerifier(pinned, now, IndexLookup.exact(pinned)).run(view.revision());
     } finally {
       pinned.release();
     }
+  }
+
+  private Report run(long revision) {
+    verifyBindings();
+    new IndexVerifier(pinned, errors, hasher, indexes)
+        .verify(relayRows, remoteRows, clientRows, ownedRows, scheduledRows);
+    verifyLinks();
+    verifySources();
+    HistoryVerifier.verify(pinned, errors, hasher, indexes, searchIndex);
+    searchIndex.verify();
+    hasher.addCluster(reader);
+    return new Report(revision, bindings, leases, errors.messages(), hasher.finish());
   }
 
   /** Opens and verifies a store, or throws {@link StoreException} if it is open or unreadable. */
@@ -151,14 +154,14 @@ public final class StoreVerifier {
     if (!Arrays.equals(BindingCodec.encode(binding, row[0]), row)) {
       errors.add(key + ": the stored row differs from the encoding of its content");
     }
-    if (reader.get(ColumnFamily.CLIENT, Keys.client(binding.space(), key)) != null) {
+    if (indexes.has(ColumnFamily.CLIENT, Keys.client(binding.space(), key))) {
       clientRows++;
     } else {
       errors.add(key + ": missing from the client index");
     }
     verifyRelays(binding, row[0]);
     for (RemoteId remote : binding.remoteIds()) {
-      if (reader.get(ColumnFamily.REMOTE, Keys.remote(binding.space(), remote, key)) != null) {
+      if (indexes.has(ColumnFamily.REMOTE, Keys.remote(binding.space(), remote, key))) {
         remoteRows++;
       } else {
         errors.add(key + ": missing from the remote-ID index for " + remote);
@@ -234,8 +237,7 @@ public final class StoreVerifier {
                   : ", but no expiry check is scheduled"));
     }
     if (isScheduled) {
-      if (reader.get(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()))
-          != null) {
+      if (indexes.has(ColumnFamily.EXPIRY, Keys.expiry(binding.scheduledExpiry(), binding.key()))) {
         scheduledRows++;
       } else {
         errors.add(

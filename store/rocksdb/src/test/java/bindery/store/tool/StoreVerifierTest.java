@@ -89,6 +89,32 @@ class StoreVerifierTest {
   }
 
   @Test
+  void verify_consistentStore_readsNoBlockForEachKeyOfAnIndex() {
+    int clients = 500;
+    try (RocksDbFixture fixture = new RocksDbFixture(temp)) {
+      fixture.write(
+          batch -> {
+            for (int i = 1; i <= clients; i++) {
+              BindingRecord binding = new BindingRecord(new BindingKey(7, StoreSamples.client(i)));
+              binding.put(StoreSamples.lease(StoreSamples.address("2001:db8::" + i), 100, 200));
+              binding.setScheduledExpiry(150);
+              StoreSamples.put(batch, binding);
+            }
+          });
+      fixture.flush();
+      try (StoreView view = fixture.view()) {
+        assertThat(StoreVerifier.verify(view).errors()).isEmpty();
+
+        // Only the row of each lease is looked up.
+        assertThat(view.stats().lookups())
+            .filteredOn(lookups -> lookups.kind().equals("data"))
+            .singleElement()
+            .satisfies(data -> assertThat(data.hits() + data.misses()).isLessThan(2L * clients));
+      }
+    }
+  }
+
+  @Test
   void verify_consistentStore_findsNoError() {
     StoreVerifier.Report report = verify(batch -> {});
     assertThat(report.errors()).isEmpty();
