@@ -185,6 +185,11 @@ final class LeaseBatcher {
     batch.addAllMatched(matched).addAllLastPeriods(lastPeriods);
   }
 
+  /** Adds what an export reports only in its last response. */
+  void addOmittedSources(List<String> sources) {
+    batch.addAllOmittedSources(sources);
+  }
+
   /** Describes the leases that were added from the snapshot. */
   LookupSummary.Builder summary(LookupSnapshot snapshot) {
     return snapshot

@@ -156,7 +156,7 @@ public final class LeaseLookup implements AutoCloseable {
     return search.history(current, snapshot.view(), 0, snapshot.now(), pacer);
   }
 
-  /** Sends all leases of one snapshot, ordered by link and client. The consumer must keep none. */
+  /** Sends the leases of one snapshot, ordered by link and client. The consumer must keep none. */
   public void export(
       ExportLeasesRequest request, LookupCaller caller, Consumer<LeasesResponse> out) {
     LeaseBatcher leases = new LeaseBatcher(out, request);
@@ -173,12 +173,7 @@ public final class LeaseLookup implements AutoCloseable {
                 /* isScan= */ true,
                 pacer,
                 snapshot -> {
-                  pacer.expectRows(snapshot.view().bindingsEstimate());
-                  snapshot
-                      .view()
-                      .search(pacer::onRow)
-                      .all((binding, lease) -> leases.add(snapshot, binding, lease, bytes -> true));
-                  leases.finish(leases.summary(snapshot));
+                  new ExportScan(request, snapshot, leases).run(pacer);
                   return leases;
                 }));
   }

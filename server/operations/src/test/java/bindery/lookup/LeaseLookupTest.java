@@ -174,6 +174,39 @@ final class LeaseLookupTest {
     }
   }
 
+  private static LeasesResponse export(LookupFixture fixture, ExportLeasesRequest.Builder request) {
+    List<LeasesResponse> responses = new ArrayList<>();
+    fixture.lookup.export(request.build(), LookupFixture.CALLER, responses::add);
+    return responses.stream()
+        .reduce((all, next) -> all.toBuilder().mergeFrom(next).build())
+        .orElseThrow();
+  }
+
+  @Test
+  void export_ofOneSourceOrLink_sendsOnlyItsLeases() {
+    try (LookupFixture fixture = LookupFixture.open(directory)) {
+      fixture.store.link("b", List.of("2001:db8:b::/64"), List.of()).feed(clients(1, 3));
+      fixture
+          .store
+          .beginSync("east")
+          .feedInSync(
+              "east",
+              QueryStoreFixture.exchange(9, "b")
+                  .addLeases(QueryStoreFixture.address("2001:db8:b::9", 1_800, 3_600)));
+
+      LeasesResponse east = export(fixture, ExportLeasesRequest.newBuilder().setSource("east"));
+      assertThat(east.getLeasesList())
+          .extracting(FoundLease::getLease)
+          .containsExactly("2001:db8:b::9");
+      assertThat(east.getOmittedSourcesList()).containsExactly("kea");
+      assertThat(export(fixture, ExportLeasesRequest.newBuilder().addLinks("a")).getLeasesList())
+          .extracting(FoundLease::getLease)
+          .containsExactly("2001:db8:a::1", "2001:db8:a::2");
+      assertThat(export(fixture, ExportLeasesRequest.newBuilder().addLinks("c")).getLeasesList())
+          .isEmpty();
+    }
+  }
+
   @Test
   void export_beyondTheLimit_waitsWithoutBlockingSearches_andCanBeCancelled() throws Exception {
     ExecutorService threads = Executors.newCachedThreadPool();

@@ -3,6 +3,7 @@ package bindery.cli.admin;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.LinkClient;
 import bindery.command.CommandException;
+import bindery.v1.ExportLeasesRequest;
 import bindery.v1.Link;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +13,8 @@ import java.util.stream.Collectors;
 /** Shows what a command would remove from the links, and asks the operator to confirm. */
 record LinkPrompt(PromptContext context) {
   private static final int LISTED_MAX = 10;
+  // Keeps a request below the size limit. With more links, all leases are read.
+  private static final int REQUESTED_MAX = 1_000;
   private static final String CONSEQUENCE =
       "The leases are kept, but a relay that queries by link-address may no longer get them.";
 
@@ -60,7 +63,12 @@ record LinkPrompt(PromptContext context) {
   }
 
   private String countLeases(Set<String> links) throws InterruptedException {
-    return context.countLeases(lease -> links.contains(lease.getHolder().getLink()));
+    ExportLeasesRequest.Builder request = ExportLeasesRequest.newBuilder();
+    if (links.size() <= REQUESTED_MAX) {
+      request.addAllLinks(links);
+    }
+    return context.countLeases(
+        request.build(), lease -> links.contains(lease.getHolder().getLink()));
   }
 
   private Optional<Link> find(String name) throws ApiException, InterruptedException {

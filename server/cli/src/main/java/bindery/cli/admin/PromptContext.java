@@ -41,10 +41,13 @@ record PromptContext(
   }
 
   /**
-   * Scans all leases, and returns a text such as {@code 3 valid leases}. A failed scan is only
+   * Exports leases, and returns a text such as {@code 3 valid leases}. A failed export is only
    * noted in the text, because it must not prevent the command.
+   *
+   * @param request selects at least the leases that pass the filter
    */
-  String countLeases(Predicate<FoundLease> filter) throws InterruptedException {
+  String countLeases(ExportLeasesRequest request, Predicate<FoundLease> filter)
+      throws InterruptedException {
     err.println("counting the leases ...");
     err.flush();
     AtomicLong count = new AtomicLong();
@@ -52,7 +55,7 @@ record PromptContext(
       var unused =
           new LookupClient(servers, timeout)
               .export(
-                  ExportLeasesRequest.getDefaultInstance(),
+                  request,
                   page -> count.addAndGet(page.getLeasesList().stream().filter(filter).count()));
       return Plural.of(count.get(), "valid lease");
     } catch (ApiException e) {

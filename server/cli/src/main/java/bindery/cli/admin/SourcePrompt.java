@@ -5,6 +5,7 @@ import bindery.base.HeldSweepAdvice;
 import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
+import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.SourceStatus;
@@ -20,7 +21,10 @@ record SourcePrompt(PromptContext context, String source) {
             .findFirst()
             .orElseThrow(
                 () -> new ApiException(ApiException.Kind.NOT_FOUND, "no source named " + source));
-    String leases = context.countLeases(lease -> lease.getSourcesList().equals(List.of(source)));
+    String leases =
+        context.countLeases(
+            ExportLeasesRequest.newBuilder().setSource(source).build(),
+            lease -> lease.getSourcesList().equals(List.of(source)));
     context.ask(
         List.of(
             "This deletes %s of source %s. Relays then withdraw their routes."

@@ -14,6 +14,7 @@ import bindery.lookup.LeaseWorkbook;
 import bindery.model.FutureFailure;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;
+import bindery.v1.LeasesResponse;
 import bindery.v1.LookupSummary;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Function;
 import org.dhatim.fastexcel.Worksheet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -246,21 +248,25 @@ final class LeaseExportCommand extends LookupCommand {
 
   private LookupSummary export(LeaseSink sink, boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
+    ExportLeasesRequest.Builder request =
+        ExportLeasesRequest.newBuilder()
+            .setIncludeExpired(includesExpired)
+            .setIncludeServerData(format() == Format.kea_csv);
     if (source == null || (format() != Format.kea_csv && !isOnCommandLine("--source"))) {
-      return exportAll(sink, showsProgress);
+      return export(request.build(), LeasesResponse::getLeasesList, sink, showsProgress);
     }
     SourceFilter filter = new SourceFilter(source.text());
-    LookupSummary summary = exportAll(leases -> sink.add(filter.select(leases)), showsProgress);
+    LookupSummary summary =
+        export(request.setSource(source.text()).build(), filter::select, sink, showsProgress);
     return summary.toBuilder().setResults(filter.finish()).build();
   }
 
-  private LookupSummary exportAll(LeaseSink sink, boolean showsProgress)
+  private LookupSummary export(
+      ExportLeasesRequest request,
+      Function<LeasesResponse, List<FoundLease>> select,
+      LeaseSink sink,
+      boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
-    ExportLeasesRequest request =
-        ExportLeasesRequest.newBuilder()
-            .setIncludeExpired(includesExpired)
-            .setIncludeServerData(format() == Format.kea_csv)
-            .build();
     try {
       return request(
           showsProgress,
@@ -272,7 +278,7 @@ final class LeaseExportCommand extends LookupCommand {
                       onProgress.accept(response.getProgress());
                     }
                     try {
-                      sink.add(response.getLeasesList());
+                      sink.add(select.apply(response));
                     } catch (IOException e) {
                       throw new UncheckedIOException(e);
                     }

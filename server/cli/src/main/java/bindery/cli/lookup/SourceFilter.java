@@ -3,11 +3,12 @@ package bindery.cli.lookup;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.v1.FoundLease;
+import bindery.v1.LeasesResponse;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Selects the leases of one source from an export. The request has no such filter. */
+/** Selects the leases of one source from an export. A node before 2.0.0 sends all leases. */
 final class SourceFilter {
   private final String source;
   private final Set<String> seen = new TreeSet<>();
@@ -17,7 +18,9 @@ final class SourceFilter {
     this.source = source;
   }
 
-  List<FoundLease> select(List<FoundLease> leases) {
+  List<FoundLease> select(LeasesResponse response) {
+    List<FoundLease> leases = response.getLeasesList();
+    seen.addAll(response.getOmittedSourcesList());
     leases.forEach(lease -> seen.addAll(lease.getSourcesList()));
     List<FoundLease> held =
         leases.stream().filter(lease -> lease.getSourcesList().contains(source)).toList();

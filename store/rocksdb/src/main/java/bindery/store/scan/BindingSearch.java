@@ -86,7 +86,12 @@ public final class BindingSearch {
 
   /** Visits the leases that belong to no link. */
   public boolean withoutLink(Visitor visitor) {
-    List<KeyRange> ranges = KeyRange.of(new byte[0], List.of(NO_LINK));
+    return onLinks(List.of(NO_LINK), visitor);
+  }
+
+  /** Visits the leases on the links with these ids. */
+  public boolean onLinks(List<Integer> links, Visitor visitor) {
+    List<KeyRange> ranges = links.isEmpty() ? List.of() : KeyRange.of(new byte[0], links);
     return scan(
         new RangeScan(pinned, ColumnFamily.BINDING, true, 0, ranges), (row, size) -> true, visitor);
   }
