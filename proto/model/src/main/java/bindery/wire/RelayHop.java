@@ -28,7 +28,13 @@ public record RelayHop(
 
   /** Returns the first option with that code, if any. */
   public Optional<DhcpOption> option(int code) {
-    return options.stream().filter(option -> option.code() == code).findFirst();
+    // The store calls this several times for each new lease, and a stream is slow without C2.
+    for (int i = 0; i < options.size(); i++) {
+      if (options.get(i).code() == code) {
+        return Optional.of(options.get(i));
+      }
+    }
+    return Optional.empty();
   }
 
   /**

@@ -151,9 +151,19 @@ final class LeaseSearch {
       SearchKey key, BindingSearch bindings, BindingSearch.Visitor visitor) {
     BindingSearch.Visitor matching =
         (binding, lease) -> !key.matches(binding, lease.stored()) || visitor.visit(binding, lease);
-    return key instanceof SearchKey.Indexed indexed
-        ? indexed.search(bindings, matching)
-        : bindings.byTerm(((SearchKey.WithTerm) key).term(), matching);
+    if (key instanceof SearchKey.Indexed indexed) {
+      return indexed.search(bindings, matching);
+    }
+    SearchKey.WithTerm value = (SearchKey.WithTerm) key;
+    SearchKey.ByClient client = value.clientWithoutTerm().orElse(null);
+    if (client == null) {
+      return bindings.byTerm(value.term(), matching);
+    }
+    return client.search(bindings, matching)
+        && bindings.byTerm(
+            value.term(),
+            (binding, lease) ->
+                client.matches(binding, lease.stored()) || matching.visit(binding, lease));
   }
 
   /**
@@ -186,7 +196,10 @@ final class LeaseSearch {
     current.stored().forEach(reader::add);
     if (view.hasSearchIndex()) {
       List<SearchTerm> terms =
-          keysOf(SearchKey.WithTerm.class).map(SearchKey.WithTerm::term).toList();
+          keysOf(SearchKey.WithTerm.class)
+              .flatMap(key -> Stream.concat(Stream.of(key), key.clientWithoutTerm().stream()))
+              .map(SearchKey.WithTerm::term)
+              .toList();
       List<Ipv6Prefix> prefixes =
           keysOf(SearchKey.ByPrefix.class).map(SearchKey.ByPrefix::prefix).toList();
       reader.search(terms, prefixes, from, to, pacer::onRow);

@@ -15,6 +15,7 @@ import bindery.wire.RelayHop;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Represents one interpretation of a searched value, and specifies how to find its leases. */
@@ -50,6 +51,11 @@ interface SearchKey {
    */
   interface WithTerm extends SearchKey {
     SearchTerm term();
+
+    /** Returns a client that may match, although its rows lack the term. */
+    default Optional<ByClient> clientWithoutTerm() {
+      return Optional.empty();
+    }
   }
 
   /** Matches the leases that contain a prefix or are part of it. An address has length 128. */
@@ -174,6 +180,11 @@ interface SearchKey {
     @Override
     public SearchTerm term() {
       return IndexedField.HARDWARE_ADDRESS.term(address);
+    }
+
+    @Override
+    public Optional<ByClient> clientWithoutTerm() {
+      return Optional.of(new ByClient(IndexedField.ethernetDuid(address)));
     }
 
     @Override

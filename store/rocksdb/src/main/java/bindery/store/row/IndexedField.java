@@ -1,6 +1,7 @@
 package bindery.store.row;
 
 import bindery.model.Bytes;
+import bindery.model.Duid;
 import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import java.nio.charset.StandardCharsets;
@@ -17,7 +18,16 @@ import java.util.function.Function;
 @SuppressWarnings("ImmutableEnumChecker") // the functions have no state
 public enum IndexedField {
   /** The addresses of the client and of its cable modem. */
-  HARDWARE_ADDRESS(1, IndexedField::hardwareAddresses),
+  HARDWARE_ADDRESS(1, IndexedField::hardwareAddresses) {
+    // Most routers of customers have such a DUID, and the rows by client already find them.
+    @Override
+    List<Bytes> valuesOfRecord(ClientIdentifiers client) {
+      List<Bytes> addresses = valuesOf(client);
+      addresses.removeIf(address -> isEthernetDuid(client.client(), address));
+      return addresses;
+    }
+  },
+
   INTERFACE_ID(2, client -> client.relayOptions(OptionCode.INTERFACE_ID)),
   SUBSCRIBER_ID(3, client -> client.relayOptions(OptionCode.SUBSCRIBER_ID)),
 
@@ -80,6 +90,9 @@ public enum IndexedField {
    */
   public static final long ASSIGNED_ENTERPRISE_MAX = 0xf_ffff;
 
+  // The type DUID-LL, and the hardware type Ethernet.
+  private static final Bytes ETHERNET_DUID_START = Bytes.parseHex("00030001");
+
   private final int code;
   private final Function<ClientIdentifiers, List<Bytes>> values;
 
@@ -92,14 +105,19 @@ public enum IndexedField {
     return code;
   }
 
-  /** Returns the client's values, which may repeat. A history record has a row for each. */
+  /** Returns the client's values, which may repeat. */
   public List<Bytes> valuesOf(ClientIdentifiers client) {
     return values.apply(client);
   }
 
+  /** Returns the values for which a history record has a row. */
+  List<Bytes> valuesOfRecord(ClientIdentifiers client) {
+    return valuesOf(client);
+  }
+
   /** Returns the values for which a binding has a row. */
   List<Bytes> valuesOfBinding(ClientIdentifiers client) {
-    return valuesOf(client);
+    return valuesOfRecord(client);
   }
 
   /** Returns the term that finds a whole value. */
@@ -113,6 +131,18 @@ public enum IndexedField {
    */
   public SearchTerm termOfMainPart(Bytes part) {
     return SearchTerm.ofMainPart(code, part);
+  }
+
+  /** Returns the one client that has this hardware address, but no row for it. */
+  public static Duid ethernetDuid(Bytes address) {
+    byte[] octets = new byte[ETHERNET_DUID_START.size() + address.size()];
+    address.copyTo(octets, ETHERNET_DUID_START.copyTo(octets, 0));
+    return new Duid(Bytes.wrap(octets));
+  }
+
+  private static boolean isEthernetDuid(Duid client, Bytes address) {
+    return client.octets().size() == ETHERNET_DUID_START.size() + address.size()
+        && client.equals(ethernetDuid(address));
   }
 
   /** Removes a trailing dot, and the case of ASCII letters, as only they have case (RFC 4343). */

@@ -43,7 +43,7 @@ public final class SearchIndexKeys {
 
   /** Returns the keys for a record of ended periods, distinct and ascending. */
   public static List<byte[]> ofRecord(byte[] recordKey, ClientIdentifiers client) {
-    return keys(RECORD_ROWS, field -> field.valuesOf(client), withoutType(recordKey));
+    return keys(RECORD_ROWS, field -> field.valuesOfRecord(client), withoutType(recordKey));
   }
 
   /** Returns the key for the record of a late update. */

@@ -31,6 +31,7 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RocksDbHandle;
 import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.SearchIndexKeys;
 import bindery.store.tool.IncarnationReset;
 import bindery.store.tool.StoreDigest;
 import bindery.store.tool.StoreVerifier;
@@ -291,10 +292,14 @@ final class LeaseHistoryTest {
     }
   }
 
+  /** Returns the keys of the records and of their index by lease. */
   private static List<byte[]> historyKeys(StoreView view) {
     List<byte[]> keys = new ArrayList<>();
     PinnedSnapshot pinned = view.pin();
-    try (RowIterator range = pinned.reader().all(ColumnFamily.HISTORY)) {
+    try (RowIterator range =
+        pinned
+            .reader()
+            .range(ColumnFamily.HISTORY, new byte[0], SearchIndexKeys.BINDING_ROWS.from())) {
       while (range.next()) {
         keys.add(range.key());
       }
@@ -320,8 +325,10 @@ final class LeaseHistoryTest {
 
     StoreVerifier.Report report = cluster.verify();
 
+    // A missing record also leaves the row of its DUID in the search index.
     assertThat(report.errors())
-        .singleElement()
+        .hasSize(row == 0 ? 2 : 1)
+        .first()
         .asString()
         .contains(
             row == 0

@@ -23,6 +23,7 @@ import bindery.store.apply.ExchangeBuilder;
 import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.RowIterator;
 import bindery.store.row.ColumnFamily;
+import bindery.store.row.SearchIndexKeys;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -146,7 +147,10 @@ abstract class TimelineTestBase {
   boolean hasRecords() {
     try (StoreView view = cluster.view()) {
       PinnedSnapshot pinned = view.pin();
-      try (RowIterator rows = pinned.reader().all(ColumnFamily.HISTORY)) {
+      try (RowIterator rows =
+          pinned
+              .reader()
+              .range(ColumnFamily.HISTORY, new byte[0], SearchIndexKeys.BINDING_ROWS.from())) {
         return rows.next();
       } finally {
         pinned.release();
