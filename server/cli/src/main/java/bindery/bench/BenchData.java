@@ -4,6 +4,7 @@ import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
@@ -28,8 +29,10 @@ import java.util.List;
  *
  * @param clients 1..50,000,000
  * @param clientsPerRelay 1..50,000, and large enough for at most 60,000 relays
+ * @param hasIdentifiers true if client N has the host name cpe-N.example.net, the interface-id
+ *     port-N and the subscriber-id contract-N. Otherwise it has only one of 48 interface-ids
  */
-record BenchData(int clients, int clientsPerRelay) {
+record BenchData(int clients, int clientsPerRelay, boolean hasIdentifiers) {
   static final int LEASES_PER_CLIENT = 2;
 
   /** How many clients of each of the first relays share a remote-ID. */
@@ -44,6 +47,7 @@ record BenchData(int clients, int clientsPerRelay) {
 
   static final int CLIENTS_MAX = 50_000_000;
 
+  private static final int OPTIONS_SIZE_MAX = 96;
   private static final int ENTERPRISE = 32_473;
   private static final int PREFERRED_SECONDS = 4 * 86_400;
   private static final int VALID_SECONDS = 7 * 86_400;
@@ -59,6 +63,10 @@ record BenchData(int clients, int clientsPerRelay) {
           "%s per relay (expected %s..%s)"
               .formatted(Plural.of(clientsPerRelay, "client"), minPerRelay, CLIENTS_PER_RELAY));
     }
+  }
+
+  BenchData(int clients, int clientsPerRelay) {
+    this(clients, clientsPerRelay, false);
   }
 
   BenchData(int clients) {
@@ -120,6 +128,7 @@ record BenchData(int clients, int clientsPerRelay) {
                 .setRelaySource(toByteString(linkAddress(relay)))
                 .addLeases(
                     put(LeaseKind.ADDRESS)
+                        .setHostname(hasIdentifiers ? "cpe-" + client + ".example.net" : "")
                         .setAddress(
                             toByteString(
                                 new Ipv6Address(linkAddress(relay).high(), 0x1000_0000L + onLink))))
@@ -180,27 +189,28 @@ record BenchData(int clients, int clientsPerRelay) {
   }
 
   private RelayHop hop(int relay, int client) {
-    byte[] port = ("ge-0/0/" + client % 48).getBytes(StandardCharsets.US_ASCII);
+    String port = hasIdentifiers ? "port-" + client : "ge-0/0/" + client % 48;
     byte[] line = lineId(client);
-    byte[] relayId = relayId(relay).octets().toArray();
-    byte[] options =
-        ByteBuffer.allocate(4 + port.length + 8 + line.length + 4 + relayId.length)
-            .putShort((short) 18)
-            .putShort((short) port.length)
-            .put(port)
-            .putShort((short) 37)
-            .putShort((short) (4 + line.length))
-            .putInt(ENTERPRISE)
-            .put(line)
-            .putShort((short) 53)
-            .putShort((short) relayId.length)
-            .put(relayId)
-            .array();
+    ByteBuffer options = ByteBuffer.allocate(OPTIONS_SIZE_MAX);
+    putOption(options, OptionCode.INTERFACE_ID, port.getBytes(StandardCharsets.US_ASCII));
+    putOption(
+        options,
+        OptionCode.REMOTE_ID,
+        ByteBuffer.allocate(Integer.BYTES + line.length).putInt(ENTERPRISE).put(line).array());
+    putOption(options, OptionCode.RELAY_ID, relayId(relay).octets().toArray());
+    if (hasIdentifiers) {
+      byte[] contract = ("contract-" + client).getBytes(StandardCharsets.US_ASCII);
+      putOption(options, OptionCode.SUBSCRIBER_ID, contract);
+    }
     return RelayHop.newBuilder()
         .setLinkAddress(toByteString(linkAddress(relay)))
         .setPeerAddress(toByteString(new Ipv6Address(0xfe80_0000_0000_0000L, 1 + (long) client)))
-        .setOptions(ByteString.copyFrom(options))
+        .setOptions(ByteString.copyFrom(options.flip()))
         .build();
+  }
+
+  private static void putOption(ByteBuffer options, int code, byte[] data) {
+    options.putShort((short) code).putShort((short) data.length).put(data);
   }
 
   private static ByteString toByteString(Ipv6Address address) {

@@ -74,6 +74,11 @@ final class FeedBench implements Callable<Integer> {
   private int clientsPerRelay;
 
   @Option(
+      names = "--identifiers",
+      description = "Gives each client its own host name, interface-id and subscriber-id.")
+  private boolean hasIdentifiers;
+
+  @Option(
       names = "--renew",
       paramLabel = "N",
       defaultValue = "0",
@@ -167,7 +172,7 @@ final class FeedBench implements Callable<Integer> {
   private BenchData data() {
     int count = clients.dataWithOffset(first).clients();
     try {
-      return new BenchData(count, clientsPerRelay);
+      return new BenchData(count, clientsPerRelay, hasIdentifiers);
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), "--clients-per-relay: " + e.getMessage(), e);
     }

@@ -28,14 +28,13 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
 /**
- * Implements {@code bindery bench lookup}, which times full scans directly on a store. A search's
- * time is the median of its runs. The relay list and the export run once, and the export sends
- * nothing.
+ * Implements {@code bindery bench lookup}, which times lookups directly on a store. A search's time
+ * is the median of its runs. The relay list and the export run once, and the export sends nothing.
  */
 @Command(
     name = "lookup",
     description =
-        "Measures the scans of lease find, relay list and lease export on a stopped node's store,"
+        "Measures lease find, relay list and lease export on a stopped node's store,"
             + " or on one that bench store created.",
     mixinStandardHelpOptions = true)
 final class LookupBench implements Callable<Integer> {
