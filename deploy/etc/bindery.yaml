@@ -242,8 +242,8 @@ feed:
 
   # A resync needs approval to remove more than this share of a source's live leases and more than
   # 1,000, or more than half of them and more than 20. So without approval, a source with up to
-  # 2,000 leases can lose half, and one with up to 20 can lose all. Used only at cluster bootstrap;
-  # change it later with `bindery settings set`.
+  # 2,000 leases can lose half, and one with up to 20 can lose all but one. An import can remove
+  # that one too. Used only at cluster bootstrap; change it later with `bindery settings set`.
   #sweep-limit: 10%
 
 kea-ha:

@@ -28,7 +28,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Enumerates clock faults against a real store, and judges the encoded answers by each server's own
  * list of leases. Every answer must succeed and have them all. Once the clocks are steady, it must
- * have no others, and the server's lifetimes.
+ * have no others, and the server's lifetimes. A forward step of only the server's clock shortens no
+ * earlier grant.
  */
 final class ClockEnumerationTest extends ClockTestBase {
   private static final int INTERVAL = 5;
@@ -78,13 +79,14 @@ final class ClockEnumerationTest extends ClockTestBase {
     if (kind == Servers.TWO) {
       servers.add(new ClockedServer(store, "b", nodeClock));
     }
+    pass(INTERVAL);
     servers.forEach(this::grant);
 
     pass(outage);
-    setClocks(wrong, error);
+    setClocks(wrong, error, outage > 0);
     settle();
 
-    setClocks(wrong, -error);
+    setClocks(wrong, -error, /* followsOutage= */ false);
     settle();
     assertThat(read(StoreView::clusterTimeMillis)).isEqualTo(nodeClock * 1_000);
   }
@@ -118,7 +120,7 @@ final class ClockEnumerationTest extends ClockTestBase {
     try {
       await().pollInSameThread().until(() -> relay.read(node, DhcpTime.ofUnixSeconds(nodeClock)));
 
-      setClocks(Wrong.NODES, 2 * HOUR);
+      setClocks(Wrong.NODES, 2 * HOUR, /* followsOutage= */ false);
       store.tick();
       await().pollInSameThread().until(() -> relay.read(node, DhcpTime.ofUnixSeconds(nodeClock)));
       server.heartbeat();
@@ -157,7 +159,7 @@ final class ClockEnumerationTest extends ClockTestBase {
             .setRemoveFeeder(RemoveFeeder.newBuilder().setSource("a").setFeeder("feeder")));
     servers.add(new ClockedServer(store, "b", nodeClock));
 
-    setClocks(Wrong.NODES, 2 * HOUR);
+    setClocks(Wrong.NODES, 2 * HOUR, /* followsOutage= */ false);
     servers.get(0).heartbeat();
 
     assertThat(byLink(server).orElseThrow()).containsOnlyKeys(1);
@@ -172,10 +174,14 @@ final class ClockEnumerationTest extends ClockTestBase {
     assertThat(byLink(servers.get(0)).orElseThrow()).isNotEmpty();
   }
 
-  private void setClocks(Wrong wrong, int seconds) {
-    nodeClock += wrong == Wrong.SERVER ? 0 : seconds;
-    store.at(nodeClock);
-    servers.get(0).advance(wrong == Wrong.NODES ? 0 : seconds);
+  private void setClocks(Wrong wrong, int seconds, boolean followsOutage) {
+    if (wrong == Wrong.SERVER) {
+      servers.get(0).step(seconds, followsOutage);
+    } else {
+      nodeClock += seconds;
+      store.at(nodeClock);
+      servers.get(0).advance(wrong == Wrong.BOTH ? seconds : 0);
+    }
   }
 
   private void grant(ClockedServer server) {

@@ -27,7 +27,11 @@ public final class ClockedServer {
   private final QueryStoreFixture store;
   private final String name;
   private final Map<Integer, Grant> leases = new TreeMap<>();
+  private final List<Period> periods = new ArrayList<>();
   private long now;
+  private long lastReport;
+  private long periodStart;
+  private long steps;
   private long latestSinceReport;
   private long epoch;
   private long session;
@@ -35,6 +39,9 @@ public final class ClockedServer {
   private int clients;
 
   record Grant(int client, long cltt, int valid) {}
+
+  /** Has the times that the clock showed between two steps, and the sum of the steps before. */
+  private record Period(long since, long until, long steps) {}
 
   /** Creates a server whose name, in hexadecimal digits, also selects its prefix. */
   public ClockedServer(QueryStoreFixture store, String name, long now) {
@@ -58,15 +65,38 @@ public final class ClockedServer {
     latestSinceReport = Math.max(latestSinceReport, now);
   }
 
+  /** Sets only this clock, while the cluster runs or after it was down. */
+  void step(long seconds, boolean followsOutage) {
+    if (seconds > 0 && followsOutage) {
+      periods.clear();
+      periodStart = 0;
+    } else {
+      periods.add(new Period(periodStart, now, steps));
+      periodStart = lastReport + seconds;
+    }
+    steps += seconds;
+    advance(seconds);
+  }
+
+  // A forward step takes no time from a grant that the clock may have made before it.
+  private long end(Grant lease) {
+    long stepsBefore =
+        periods.stream()
+            .filter(period -> period.since() <= lease.cltt() && lease.cltt() <= period.until())
+            .mapToLong(Period::steps)
+            .reduce(steps, Math::min);
+    return lease.cltt() + lease.valid() + steps - stepsBefore;
+  }
+
   /** Returns the live leases. One that a step back has revived counts once the step is reported. */
   Map<Integer, Grant> leases() {
     Map<Integer, Grant> live = new TreeMap<>(leases);
-    live.values().removeIf(lease -> lease.cltt() + lease.valid() <= latestSinceReport);
+    live.values().removeIf(lease -> end(lease) <= latestSinceReport);
     return live;
   }
 
   long remaining(Grant lease) {
-    return lease.cltt() + lease.valid() - now;
+    return end(lease) - now;
   }
 
   /** Grants an address to a new client, after its holder has released it. */
@@ -128,6 +158,7 @@ public final class ClockedServer {
             .addAllItems(items);
     sequence += items.size();
     latestSinceReport = now;
+    lastReport = now;
     return !store
         .apply(Command.newBuilder().setApply(Apply.newBuilder().addGroups(group)))
         .getApply()

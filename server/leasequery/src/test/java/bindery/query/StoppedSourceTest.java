@@ -54,16 +54,22 @@ final class StoppedSourceTest extends ClockTestBase {
     assertThat(read(StoreView::clocks).isUncertain()).isFalse();
   }
 
+  // The cluster cannot tell whose clock has stepped, so the new lead hides the earlier grants.
+  private void stepAheadDuringAnOutage() {
+    pass(60);
+    kea.advance(DAY);
+  }
+
   @Test
   void serverStoppedWhileAhead_losesItsLead_andNoLifetimeExceedsTheGrant() {
     kea.grant(1, HOUR);
-    kea.advance(DAY);
+    stepAheadDuringAnOutage();
     kea.grant(2, 600);
     run(120, kea::heartbeat);
     assertThat(lifetimes()).containsOnlyKeys(2);
 
     run(120, () -> {});
-    assertThat(lifetimes()).isEqualTo(Map.of(1, 3_360L, 2, 480L));
+    assertThat(lifetimes()).isEqualTo(Map.of(1, 3_300L, 2, 480L));
     run(480, () -> {});
     assertThat(lifetimes()).containsOnlyKeys(1);
   }
@@ -147,12 +153,12 @@ final class StoppedSourceTest extends ClockTestBase {
   @Test
   void baseTimeWithoutQuorum_serverStoppedWhileAhead_losesItsLead() {
     kea.grant(1, HOUR);
-    kea.advance(DAY);
+    stepAheadDuringAnOutage();
     kea.grant(2, 600);
     LeaseQuery query = linkQuery(kea).requesting(List.of(100));
 
     assertThat(lifetimes(ask(query, readPointOfAge(0)))).containsOnlyKeys(2);
-    assertThat(lifetimes(ask(query, readPointOfAge(120)))).isEqualTo(Map.of(1, 3_600L, 2, 600L));
+    assertThat(lifetimes(ask(query, readPointOfAge(120)))).isEqualTo(Map.of(1, 3_540L, 2, 600L));
   }
 
   private ReadPoint readPointOfAge(int seconds) {
@@ -203,7 +209,7 @@ final class StoppedSourceTest extends ClockTestBase {
   @ValueSource(booleans = {true, false})
   void lostLead_returnsTheHiddenLeasesToASubscriber(boolean staysConnected) {
     kea.grant(1, HOUR);
-    kea.advance(DAY);
+    stepAheadDuringAnOutage();
     kea.grant(2, HOUR);
     run(TICK, () -> {});
     RequestorMirror relay = newRelay();

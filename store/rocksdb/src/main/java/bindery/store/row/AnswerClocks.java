@@ -4,6 +4,7 @@ import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
 import bindery.model.DhcpTime;
 import bindery.store.model.ClusterTime;
+import bindery.store.model.FormerOffsets;
 import bindery.store.model.ServerClock;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +21,9 @@ import java.util.function.LongSupplier;
  * <p>While a feeder reports its server's clock, that clock decides. Otherwise a clock that was
  * ahead is assumed to have been corrected, and to have missed every forward step of cluster time
  * since the last report. That offset is constant, so the leases still age.
+ *
+ * <p>A grant from before a forward step of its server's clock keeps the offset that it had ({@link
+ * FormerOffsets}).
  *
  * <p>Whatever the clock, no grant is taken to be later than the read, so no lifetime exceeds the
  * granted one.
@@ -49,9 +53,10 @@ public final class AnswerClocks {
    * @param grantLimit for an uncertain clock, the latest cluster time at which a stored lease can
    *     have been granted; otherwise {@link Long#MAX_VALUE}
    * @param sampledMillis the cluster time of the last report; 0 if it reports no clock
+   * @param former the offsets before its recent steps
    */
-  private record Reading(long offset, long grantLimit, long sampledMillis) {
-    static final Reading CLUSTER_TIME = new Reading(0, Long.MAX_VALUE, 0);
+  private record Reading(long offset, long grantLimit, long sampledMillis, FormerOffsets former) {
+    static final Reading CLUSTER_TIME = new Reading(0, Long.MAX_VALUE, 0, FormerOffsets.NONE);
 
     boolean isUncertain() {
       return grantLimit != Long.MAX_VALUE;
@@ -72,18 +77,25 @@ public final class AnswerClocks {
       }
       long offset = newest.offset;
       long grantLimit = newest.grantLimit;
+      FormerOffsets former = FormerOffsets.NONE;
       for (Reading each : all) {
         if (!each.hasStoppedBefore(newest)) {
           offset = Math.min(offset, each.offset);
           grantLimit = Math.max(grantLimit, each.grantLimit);
+          former = former.plus(each.former);
         }
       }
-      return new Reading(offset, grantLimit, newest.sampledMillis);
+      return new Reading(offset, grantLimit, newest.sampledMillis, former);
     }
 
     /** Returns what to add to the times of a grant, so that it does not lie in the future. */
     long shift(long granted, long now) {
-      return Math.min(granted - offset, Math.min(grantLimit, now)) - granted;
+      long converted = granted - former.offsetOfGrant(granted, offset);
+      return Math.min(converted, Math.min(grantLimit, now)) - granted;
+    }
+
+    long slowestOffset() {
+      return former.slowest(offset);
     }
   }
 
@@ -106,12 +118,13 @@ public final class AnswerClocks {
       }
       if (ofFeeders.isEmpty()) {
         long offset = reported.leastOffset(source);
-        ofFeeders.add(offset == 0 ? Reading.CLUSTER_TIME : new Reading(offset, now, 0));
+        ofFeeders.add(
+            offset == 0 ? Reading.CLUSTER_TIME : new Reading(offset, now, 0, FormerOffsets.NONE));
       }
       readings.put(source.getId(), Reading.slowestRunning(ofFeeders));
     }
     lastStepMillis = stepped;
-    long slowest = readings.values().stream().mapToLong(Reading::offset).min().orElse(0);
+    long slowest = readings.values().stream().mapToLong(Reading::slowestOffset).min().orElse(0);
     slowestOffset = slowest;
     hasCommonOffset = readings.values().stream().allMatch(each -> each.offset() == slowest);
     commonGrantLimit =
@@ -128,8 +141,9 @@ public final class AnswerClocks {
     long ahead = ServerClock.credibleSecondsAhead(feeder.getClock());
     long step = ServerClock.unconfirmedStepSeconds(feeder.getClock(), unloggedStepMillis);
     long sampled = feeder.getClock().getSampledMillis();
+    FormerOffsets former = FormerOffsets.of(feeder.getClock(), DhcpTime.ofUnixMillis(nowMillis));
     if (step == 0 && (ahead <= 0 || !ServerClock.isOverdue(feeder.getClock(), nowMillis))) {
-      return new Reading(ahead, Long.MAX_VALUE, sampled);
+      return new Reading(ahead, Long.MAX_VALUE, sampled, former);
     }
     // No lease was granted after the last item of the source or its guests. But setting cluster
     // time back also lowers that item's stored time, by an amount that is not recorded. If that may
@@ -144,7 +158,8 @@ public final class AnswerClocks {
     return new Reading(
         ServerClock.slowestSecondsAhead(feeder.getClock(), unloggedStepMillis),
         Math.min(lastItem, DhcpTime.ofUnixMillis(nowMillis)),
-        sampled);
+        sampled,
+        former.lowerBy(Math.max(0, step)));
   }
 
   private Reading readingOf(int source) {

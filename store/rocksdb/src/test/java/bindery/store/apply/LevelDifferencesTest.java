@@ -6,7 +6,10 @@ import static bindery.store.apply.TwoHosts.lease;
 import static bindery.store.apply.TwoHosts.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.Alive;
+import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
+import bindery.store.StoreView;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -17,6 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the rules for hosts, sweeps and clocks that level 12 changes, at both levels. */
 final class LevelDifferencesTest {
+  private static final Item HEARTBEAT =
+      Item.newBuilder().setAlive(Alive.getDefaultInstance()).build();
+  private static final int DAY = 86_400;
+  private static final int INFINITE = -1;
+
   private final Path directory;
 
   LevelDifferencesTest(@TempDir Path directory) {
@@ -32,7 +40,7 @@ final class LevelDifferencesTest {
     int link = hosts.store.addLink("link-" + first, "2001:db8:%d::/64".formatted(first));
     hosts.store.stepAll();
     for (int i = 0; i < renewing + infinite; i++) {
-      int lifetime = i < infinite ? -1 : 1_000;
+      int lifetime = i < infinite ? INFINITE : 1_000;
       hosts.owner.send(
           TwoHosts.at(first + i, NOW)
               .put(lease(first + i), lifetime, lifetime)
@@ -81,6 +89,132 @@ final class LevelDifferencesTest {
       assertThat(
               hosts.store.bindingOf(lease(0)).orElseThrow().indexedLease(lease(0)).isEndDisputed())
           .isEqualTo(isDisputed);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11,0", "12,4"})
+  void resyncWithoutAnyLease_isHeldFromLevel12(int level, int kept) {
+    try (TwoHosts hosts = atLevel(level)) {
+      hosts.resync(hosts.owner);
+
+      assertThat(hosts.onHold()).isEqualTo(kept);
+      assertThat(hosts.served()).hasSize(kept);
+    }
+  }
+
+  @Test
+  void resyncWithOneLease_removesTheOthers() {
+    try (TwoHosts hosts = atLevel(12)) {
+      hosts.resync(hosts.owner, 3);
+
+      assertThat(hosts.served()).containsExactly(3);
+    }
+  }
+
+  @Test
+  void resyncWithoutAnyLease_removesExpiredAndInfiniteLeases() {
+    try (TwoHosts hosts = atLevel(12)) {
+      hosts.owner.send(TwoHosts.at(4, NOW).put(lease(4), INFINITE, INFINITE));
+      hosts.store.setNow(GRANTED + 1_001);
+
+      hosts.resync(hosts.owner);
+
+      assertThat(hosts.served()).isEmpty();
+    }
+  }
+
+  @Test
+  void resyncWithoutAnyLease_isNotHeldIfAnotherSourceHasThemAll() {
+    try (TwoHosts hosts = atLevel(12)) {
+      hosts.resync(hosts.otherSource(), 0, 1, 2, 3);
+
+      hosts.resync(hosts.owner);
+
+      assertThat(hosts.onHold()).isZero();
+      assertThat(hosts.served()).hasSize(4);
+    }
+  }
+
+  /** Moves cluster time to {@code now}, and sends an item with a clock that has this offset. */
+  private static void report(TwoHosts hosts, long now, long offset, Item item) {
+    hosts.store.setNow(now);
+    hosts.owner.sendWithClock(item, now + offset);
+  }
+
+  private static boolean hasRoute(TwoHosts hosts, int client) {
+    return hosts.store.holder(lease(client).prefix().address().toString()).isPresent();
+  }
+
+  private static boolean usesSlowerClock(TwoHosts hosts) {
+    try (StoreView view = hosts.store.view()) {
+      return view.clocks().earliestServerTime(0) < 0;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11,false", "12,true"})
+  void forwardStep_keepsEarlierGrantsFromLevel12(int level, boolean isKept) {
+    try (TwoHosts hosts = atLevel(level)) {
+      report(hosts, NOW + 10, 0, HEARTBEAT);
+
+      report(hosts, NOW + 20, 3_600, put(4, NOW + 3_620).item());
+
+      assertThat(hasRoute(hosts, 0)).isEqualTo(isKept);
+      for (long now = NOW + 50; now < GRANTED + 1_030; now += 30) {
+        report(hosts, now, 3_600, HEARTBEAT);
+      }
+      assertThat(hasRoute(hosts, 0)).isFalse();
+      assertThat(hasRoute(hosts, 4)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11,false", "12,true"})
+  void correctedSlowClock_losesNoGrantToAnExpiryOrThePurgeFromLevel12(int level, boolean isKept) {
+    try (TwoHosts hosts = atLevel(level)) {
+      report(hosts, NOW + 10, -30 * DAY, put(4, NOW + 10 - 30 * DAY).item());
+      report(hosts, NOW + 20, -30 * DAY, put(5, NOW + 20 - 30 * DAY).item());
+
+      report(
+          hosts,
+          NOW + 30,
+          0,
+          TwoHosts.at(4, NOW + 10 - 30 * DAY).end(lease(4), EndReason.EXPIRED).item());
+      hosts.store.purge();
+
+      assertThat(List.of(hasRoute(hosts, 4), hasRoute(hosts, 5))).containsOnly(isKept);
+    }
+  }
+
+  @Test
+  void delayedBatches_areNoSlowClock() {
+    try (TwoHosts hosts = atLevel(12)) {
+      report(hosts, NOW + 10, 0, HEARTBEAT);
+      report(hosts, NOW + 40, -100, HEARTBEAT);
+      report(hosts, NOW + 41, -100, HEARTBEAT);
+
+      report(hosts, NOW + 42, 0, HEARTBEAT);
+
+      assertThat(usesSlowerClock(hosts)).isFalse();
+    }
+  }
+
+  @Test
+  void formerOffsets_areLimitedInNumberAndTime() {
+    try (TwoHosts hosts = atLevel(12)) {
+      for (int step = 1; step <= 7; step++) {
+        report(hosts, NOW + 10L * step, 100L * (step - 7), HEARTBEAT);
+        report(hosts, NOW + 10L * step + 5, 100L * (step - 7), HEARTBEAT);
+      }
+      assertThat(hosts.source().getFeeders(0).getClock().getFormerOffsetsCount()).isEqualTo(4);
+
+      report(hosts, NOW + DAY, 0, HEARTBEAT);
+      assertThat(usesSlowerClock(hosts)).isTrue();
+
+      report(hosts, NOW + DAY + 200, 0, HEARTBEAT);
+      assertThat(usesSlowerClock(hosts)).isFalse();
+      assertThat(hosts.source().getFeeders(0).getClock().getFormerOffsetsList()).isEmpty();
     }
   }
 }

@@ -48,7 +48,9 @@ final class ReportedExpiryTest extends TimelineTestBase {
     send(kea, 10, at(10, X).put(P, 1_000, 1_000).item());
     assertThat(kea.sendWithClock(alive(0), NOW + 7_200).hasRefusal()).isFalse();
 
-    resync(kea, 20, at(granted, X).put(P, 1_000, 1_000).copy());
+    // A resync without any live lease would go on hold.
+    ExchangeBuilder other = at(20, Y).put(StoreSamples.address("2001:db8::1"));
+    resync(kea, 20, at(granted, X).put(P, 1_000, 1_000).copy(), other);
 
     assertThat(cluster.binding(0, X).isPresent()).isEqualTo(isKept);
   }
