@@ -155,14 +155,14 @@ final class SourceCoverage {
 
   private List<Unknown> gapsOf(Set<String> serving) {
     List<Unknown> unknown = new ArrayList<>();
-    for (String name : Stream.concat(Stream.of(""), serving.stream()).distinct().toList()) {
-      for (SourceGap gap : gaps.of(name)) {
-        switch (gap.getReason()) {
-          case NOT_FED -> unknown.add(of(gap, Reason.SOURCE_NOT_FED));
-          case SILENT -> unknown.add(of(gap, Reason.SOURCE_SILENT));
-          case MISSED, REASON_UNSPECIFIED, UNRECOGNIZED -> unknown.add(of(gap, Reason.SOURCE_GAP));
-          case REMOVED, ABSENT -> {}
-        }
+    Set<String> namesAndAll = new TreeSet<>(serving);
+    namesAndAll.add("");
+    for (SourceGap gap : gaps.of(namesAndAll)) {
+      switch (gap.getReason()) {
+        case NOT_FED -> unknown.add(of(gap, Reason.SOURCE_NOT_FED));
+        case SILENT -> unknown.add(of(gap, Reason.SOURCE_SILENT));
+        case MISSED, REASON_UNSPECIFIED, UNRECOGNIZED -> unknown.add(of(gap, Reason.SOURCE_GAP));
+        case REMOVED, ABSENT -> {}
       }
     }
     sources.stream()

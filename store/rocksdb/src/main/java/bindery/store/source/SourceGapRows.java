@@ -12,10 +12,13 @@ import bindery.store.row.MetaKey;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Reads and writes the rows of {@code meta} that hold the closed gaps. A row is named after its
@@ -58,11 +61,24 @@ public final class SourceGapRows {
     return read(SHARED);
   }
 
-  /** Returns the stored gaps that name this source. The empty name selects those of all sources. */
+  /** Returns the stored gaps that name this source. */
   public List<SourceGap> of(String source) {
-    List<SourceGap> gaps = new ArrayList<>(source.equals(SHARED) ? List.of() : read(source));
-    shared().stream().filter(gap -> gap.getSource().equals(source)).forEach(gaps::add);
-    return gaps;
+    return of(List.of(source));
+  }
+
+  /**
+   * Returns the stored gaps that name one of these sources, in about the order in which they
+   * closed. If gaps begin together, that order decides which source a lookup names. The empty name
+   * selects the gaps that count for all sources.
+   */
+  public List<SourceGap> of(Collection<String> sources) {
+    Stream<SourceGap> own =
+        sources.stream()
+            .filter(source -> !source.equals(SHARED))
+            .flatMap(source -> read(source).stream())
+            .sorted(Comparator.comparingLong(SourceGap::getUntil));
+    return Stream.concat(own, shared().stream().filter(gap -> sources.contains(gap.getSource())))
+        .toList();
   }
 
   /** Returns the names of the shared row and of all stored rows. */
