@@ -59,7 +59,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that this version opens the data directories, backups and tailer positions of every
- * release, and has the content of their references. See the README of the recordings.
+ * release, and has the content of their references, also after {@code upgrade finalize}. See the
+ * README of the recordings.
  *
  * <p>The nodes run in this JVM. If the system property {@code released.program} names an unpacked
  * package, that program runs the nodes and the snapshot commands instead.
@@ -103,7 +104,7 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#all")
-  void backup_isRestored_andEqualsTheReference(Released released) throws Exception {
+  void backup_isRestoredAndFinalized_andEqualsTheReference(Released released) throws Exception {
     String snapshot = released.file("snapshot").toString();
     List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
     assertThat(runProgram("snapshot", "verify", snapshot).out().lines()).containsAll(recorded);
@@ -114,6 +115,7 @@ final class ReleasedDataTest {
     assertThat(restored.out().lines()).containsAll(recorded);
     NodeContent reference = NodeContent.load(released.file("snapshot.reference.gz"));
     try (RunningNode node = startNode()) {
+      finalizeUpgrade(node);
       NodeContent actual = read(node, released, reference);
       if (released.level() >= FIRST_LEVEL_WITH_TIMELINE) {
         assertEqualContent(actual, reference);
@@ -137,16 +139,21 @@ final class ReleasedDataTest {
       assertThat(JsonKeyFilter.retainKnownKeys(actual, expected)).isEqualTo(expected);
       assertEqualContent(read(node, released, reference), reference);
       assertRecordedAnswers(node, released);
+
+      finalizeUpgrade(node);
+      assertRecordedAnswers(node, released);
     }
   }
 
   @ParameterizedTest
   @MethodSource("converted")
-  void stoppedNode_isConverted_andEqualsTheReference(Released released) throws Exception {
+  void stoppedNode_isConvertedAndFinalized_andEqualsTheReference(Released released)
+      throws Exception {
     released.unpack("stopped.tar.gz", directory);
     NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
 
     try (RunningNode node = startNode()) {
+      finalizeUpgrade(node);
       assertEqualContent(read(node, released, reference), reference);
       assertRecordedAnswers(node, released);
     }
@@ -197,6 +204,25 @@ final class ReleasedDataTest {
     assertThat(directory.resolve("position.aside"))
         .as("a position that was unreadable")
         .doesNotExist();
+  }
+
+  /** Raises the level as an operator does, waits for its jobs, and verifies all rows. */
+  private void finalizeUpgrade(RunningNode node) {
+    String note = "upgrade: the cluster has level " + Schema.LEVEL_MIN;
+    assertThat(health(node)).containsPattern("Note: .*" + note + ".* bindery upgrade finalize");
+
+    assertThat(command("upgrade", "finalize", "--server", node.api()).err())
+        .contains("now at level " + Schema.LEVEL_SUPPORTED);
+
+    try (NodeContentReader reader = new NodeContentReader(node.api())) {
+      assertThat(reader.awaitJobs().getLevel()).isEqualTo(Schema.LEVEL_SUPPORTED);
+      assertThat(reader.findFaults()).isEmpty();
+    }
+    assertThat(health(node)).doesNotContain("upgrade");
+  }
+
+  private String health(RunningNode node) {
+    return CommandOutput.run(directory.resolve("state"), "health", "--server", node.api()).err();
   }
 
   private void unpackKilledNode(Released released) throws Exception {

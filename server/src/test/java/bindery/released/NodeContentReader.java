@@ -19,6 +19,7 @@ import bindery.v1.Open;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
+import bindery.v1.VerifyRequest;
 import io.grpc.Deadline;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
@@ -92,6 +93,11 @@ public final class NodeContentReader implements AutoCloseable {
         status.getJobsList().stream().map(NodeContentReader::withoutProgress).toList(),
         leases,
         known.stream().map(address -> history(address, historyEnd)).toList());
+  }
+
+  /** Verifies the node's rows and indexes, and returns the faults. */
+  public List<String> findFaults() {
+    return admin().verify(VerifyRequest.getDefaultInstance()).getFaultsList();
   }
 
   private AdminGrpc.AdminBlockingStub admin() {

@@ -153,7 +153,7 @@ final class OperateDocIT {
       assertThat(outputs.get(5)).contains("leases " + LINES);
       program.runSuccessfully("snapshot", "verify", restored.toString());
       assertThat(outputs.get(6)).contains("leases " + LINES);
-      assertThat(outputs.get(7)).contains("at level");
+      assertThat(outputs.get(7)).contains("already at level 12");
 
       for (int node : List.of(1, 2, 4)) {
         assertJsonLog(cluster.node(node).log());

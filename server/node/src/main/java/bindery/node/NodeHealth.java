@@ -50,6 +50,7 @@ final class NodeHealth implements Readiness {
           new Advisory(
               Shown.ALSO_AS_WARNING, unused -> Stream.ofNullable(host).map(HostChecks::disk)),
           new Advisory(Shown.AS_CHECK, this::feedAndClockChecks),
+          new Advisory(Shown.AS_CHECK, NodeHealth::upgradeCheck),
           new Advisory(Shown.ALSO_AS_WARNING, unused -> storeCheck()),
           new Advisory(Shown.AS_CHECK, unused -> Stream.ofNullable(tls).map(NodeTls::healthCheck)),
           new Advisory(Shown.ALSO_AS_WARNING, unused -> configCheck()),
@@ -151,6 +152,12 @@ final class NodeHealth implements Readiness {
               ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
               ReplicaHealthChecks.clock(status, view)),
           ServerNotes.check(view.sources()).stream());
+    }
+  }
+
+  private static Stream<HealthCheck> upgradeCheck(Replica running) {
+    try (StoreView view = running.store().view()) {
+      return ReplicaHealthChecks.upgrade(view.level(), running.store().levelSupported()).stream();
     }
   }
 

@@ -35,6 +35,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     FEED("feed", "the-cluster-has-no-leader"),
     /** The feeders' notes about their DHCPv6 servers. Never warns, and is omitted without one. */
     SERVER_NOTE("server-note", "a-feeder-has-a-note"),
+    /** The node supports a higher level than the cluster has. Never warns. Omitted otherwise. */
+    UPGRADE("upgrade", "an-upgrade-is-not-finalized"),
     /** The clock agrees with the other members' clocks. */
     CLOCK("clock", "a-clock-is-wrong"),
     /**
@@ -87,6 +89,11 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
 
   public static HealthCheck ok(CheckType type, String text) {
     return new HealthCheck(type, Verdict.OK, text, List.of());
+  }
+
+  /** Creates a passed check with one problem that is only for information. */
+  static HealthCheck note(CheckType type, String text) {
+    return ofOneProblem(type, Verdict.OK, text, /* canCostRoutes= */ false);
   }
 
   /** Creates a warning about one problem that does not affect answers. */
