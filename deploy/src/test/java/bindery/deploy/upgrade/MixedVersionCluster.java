@@ -69,7 +69,7 @@ final class MixedVersionCluster implements AutoCloseable {
    */
   static MixedVersionCluster start(PackagedProgram program, Path directory) throws Exception {
     Cluster nodes = Cluster.onLoopback(program, directory.resolve("cluster"), 3, Ports.freeBase());
-    return new MixedVersionCluster(program, nodes, List.of()).startAndFeed();
+    return new MixedVersionCluster(program, purgeLogOften(nodes), List.of()).startAndFeed();
   }
 
   /** Like {@link #start}, with mutual TLS between the nodes, and for feeders and commands. */
@@ -78,12 +78,26 @@ final class MixedVersionCluster implements AutoCloseable {
     MutualTlsCluster tls = new MutualTlsCluster(program, directory.resolve("cluster"));
     program.runSuccessfully(
         "cert", "client", "admin", "--role", "operator", "--dir", tls.caDirectory().toString());
-    return new MixedVersionCluster(program, tls.cluster(), tls.tlsOptions("admin")).startAndFeed();
+    return new MixedVersionCluster(program, purgeLogOften(tls.cluster()), tls.tlsOptions("admin"))
+        .startAndFeed();
+  }
+
+  /** Like {@link #start}, with the default options of the Raft log and the JVM. */
+  static MixedVersionCluster startForManyLeases(PackagedProgram program, Path directory)
+      throws Exception {
+    Cluster nodes =
+        Cluster.onLoopback(program, directory.resolve("cluster"), 3, Ports.freeBase())
+            .setEnvironment(Map.of("BINDERY_JAVA_OPTS", ""));
+    return new MixedVersionCluster(program, nodes, List.of()).startAndFeed();
+  }
+
+  // A node that loses its store then needs a checkpoint.
+  private static Cluster purgeLogOften(Cluster nodes) {
+    return nodes.set("raft.snapshot-interval", "5s").set("raft.kept-entries", 200);
   }
 
   private MixedVersionCluster startAndFeed() {
-    // Purge the Raft log often, so that a node that loses its store needs a checkpoint.
-    nodes.set("raft.snapshot-interval", "5s").set("raft.kept-entries", 200).start();
+    nodes.start();
     try {
       runOnAllNodes("", "link", "put", "a", "2001:db8:a::/64");
       runOnAllNodes(JsonPutLines.of(1, INITIAL_CLIENTS), "feed", "json", "-");
@@ -94,7 +108,7 @@ final class MixedVersionCluster implements AutoCloseable {
     }
   }
 
-  private void runOnAllNodes(String input, String... arguments) {
+  void runOnAllNodes(String input, String... arguments) {
     PackagedProgram.CommandResult result =
         program.inProcess().runWithInput(input, withOptions(nodes.serverOptions(), arguments));
     assertThat(result.exitCode()).as(result.out() + result.err()).isZero();
@@ -185,7 +199,7 @@ final class MixedVersionCluster implements AutoCloseable {
           .forEach(data -> returned.put(data.client(), data.leases().keySet()));
       assertThat(returned).as("n%d", node).isEqualTo(fed);
     }
-    runOnAllNodes("", "hash");
+    runOnAllNodes("", "hash", "--timeout=4m");
   }
 
   /** Raises the cluster level by one and returns the command's standard error. */

@@ -25,8 +25,10 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.BlockingClientCall;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,16 +38,25 @@ import java.util.concurrent.TimeUnit;
  * <p>One thread at a time may feed. Any thread may call {@link #acknowledged}.
  */
 final class NumberedLeases {
-  static final String LINK = "a";
-  static final String PREFIX = "2001:db8:a::/64";
+  static final String LINK = "numbered";
+  static final String PREFIX = "2001:db8:b::/64";
 
   private static final String SOURCE = "numbered";
   private static final long CLTT = 1_764_000_000;
   private static final int INFINITE = -1;
   private static final long TIMEOUT_MINUTES = 60;
 
+  private final boolean hasHostnames;
   private volatile int sent;
   private volatile int acknowledged;
+
+  NumberedLeases() {
+    this(/* hasHostnames= */ false);
+  }
+
+  NumberedLeases(boolean hasHostnames) {
+    this.hasHostnames = hasHostnames;
+  }
 
   /** Returns the number of leases that the cluster has acknowledged. */
   int acknowledged() {
@@ -93,11 +104,11 @@ final class NumberedLeases {
     return response;
   }
 
-  private static Exchange.Builder exchange(int client) {
+  private Exchange.Builder exchange(int client) {
     // Both groups of the client's number have four digits, so the text of the address is simple.
     ByteBuffer address =
         ByteBuffer.allocate(16)
-            .putLong(0x2001_0db8_000a_0000L)
+            .putLong(0x2001_0db8_000b_0000L)
             .putInt(0)
             .putShort((short) highGroup(client))
             .putShort((short) lowGroup(client));
@@ -111,6 +122,7 @@ final class NumberedLeases {
                 .setAddress(ByteString.copyFrom(address.array()))
                 .setPrefixLength(128)
                 .setIaid(client)
+                .setHostname(hasHostnames ? hostname(client) : "")
                 .setPreferred(INFINITE)
                 .setValid(INFINITE));
   }
@@ -123,7 +135,11 @@ final class NumberedLeases {
     return 0x1000 + client % 0x1000;
   }
 
-  private static String duid(int client) {
+  static String hostname(int client) {
+    return "client-" + client + ".example.net";
+  }
+
+  static String duid(int client) {
     return "000300010200" + HexFormat.of().toHexDigits(client);
   }
 
@@ -142,6 +158,11 @@ final class NumberedLeases {
 
   /** Asserts that a node has every acknowledged lease, and only leases that were sent. */
   void assertStoredBy(Node node) {
+    assertStoredBy(node, Set.of());
+  }
+
+  /** Like {@link #assertStoredBy(Node)}, for a node that also has the leases of these sources. */
+  void assertStoredBy(Node node, Set<String> otherSources) {
     BitSet found = new BitSet();
     ManagedChannel channel = connect(node);
     try {
@@ -149,7 +170,10 @@ final class NumberedLeases {
           .withDeadlineAfter(TIMEOUT_MINUTES, TimeUnit.MINUTES)
           .exportLeases(ExportLeasesRequest.getDefaultInstance())
           .forEachRemaining(
-              response -> response.getLeasesList().forEach(lease -> found.set(check(lease))));
+              response ->
+                  response.getLeasesList().stream()
+                      .filter(lease -> Collections.disjoint(lease.getSourcesList(), otherSources))
+                      .forEach(lease -> found.set(check(lease))));
     } finally {
       channel.shutdownNow();
     }
@@ -163,7 +187,7 @@ final class NumberedLeases {
   private static int check(FoundLease lease) {
     int client = lease.getIaid();
     String address =
-        "2001:db8:a::"
+        "2001:db8:b::"
             + Integer.toHexString(highGroup(client))
             + ":"
             + Integer.toHexString(lowGroup(client));
