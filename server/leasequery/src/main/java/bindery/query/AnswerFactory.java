@@ -3,6 +3,7 @@ package bindery.query;
 import bindery.model.Duid;
 import bindery.model.FutureFailure;
 import bindery.model.Ipv6Address;
+import bindery.model.OptionCode;
 import bindery.store.ChangeSource;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
@@ -203,7 +204,10 @@ public final class AnswerFactory {
     Duid duid =
         serverId()
             .orElseThrow(() -> new IllegalStateException("the cluster's DUID is not loaded yet"));
-    LeaseQuery query = LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid));
+    // Answers have relay data by default. The compiler would discard code that never wrote any.
+    LeaseQuery query =
+        LeaseQuery.of(0, duid, new QueryKey.ByClientId(duid))
+            .requesting(List.of(OptionCode.LQ_RELAY_DATA));
     AnswerPlan plan =
         new AnswerPlan.Scan(
             new BindingSelector.All(List.of()), true, Optional.empty(), OptionalLong.empty());

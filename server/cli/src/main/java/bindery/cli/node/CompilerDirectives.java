@@ -11,6 +11,9 @@ import javax.management.ObjectName;
 /**
  * Loads the JIT compiler directives that the launcher names. Java's own option for that would print
  * a line on standard output.
+ *
+ * <p>The launcher limits inlining, so the first directive names the calls that a large answer makes
+ * for each row. Both files have it, because only the first matching directive applies.
  */
 public final class CompilerDirectives {
   private static final String PROPERTY = "bindery.compiler.directives";
