@@ -41,11 +41,12 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
   // One server declined the lease; the other extended it and has since lost the extension.
   @Test
   void lease_endedOnOneAndRolledBackOnOther_isEnded() {
-    grant(lease(2, 50));
+    SimulatedLease other = lease(1, 50);
+    grant(other, lease(2, 50));
     first.put(lease(2, 100).withState(SimulatedLease.State.DECLINED));
     second.put(lease(2, 200));
     simulation.reconcile(0);
-    assertLeases();
+    assertLeases(other);
   }
 
   @ParameterizedTest
@@ -136,13 +137,14 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
   @Test
   void lease_endedByReconciliationThenRolledBack_isRestored() {
     SimulatedLease lease = lease(7, 100);
-    grant(lease);
+    SimulatedLease other = lease(1, 100);
+    grant(other, lease);
     second.put(lease.withState(SimulatedLease.State.RELEASED));
     simulation.reconcile(0);
-    assertLeases();
+    assertLeases(other);
     second.put(lease);
     second.start();
-    assertLeases(lease);
+    assertLeases(other, lease);
   }
 
   @Test

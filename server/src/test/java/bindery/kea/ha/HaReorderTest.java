@@ -84,11 +84,13 @@ final class HaReorderTest extends SimulatedPairTestBase {
 
   @Test
   void grant_stillInKeasQueueWhenItsEndWasLost_isRemoved() {
+    SimulatedLease other = lease(1, 100);
+    bothHold(other);
     SimulatedLease released = lease(9, 5);
     simulation.startFeeder(0, false);
     simulation.pass(10);
     report(released);
-    assertLeases();
+    assertLeases(other);
     assertThat(simulation.feeder(0).hasGap()).isFalse();
   }
 
