@@ -32,8 +32,9 @@ import org.awaitility.core.ConditionFactory;
  *
  * <p>A day continues after a fault in the routes. At its end, it prints the numbers of {@code
  * missing}, {@code wrong}, {@code surplus} and {@code outdated} prefixes and of {@code failed}
- * queries ({@code RouteFault}), and fails unless all are 0. The two documented costs of a guest
- * feeder are counted as {@code accepted}, and do not fail the day ({@code RouteOracle.isAccepted}).
+ * queries ({@code RouteFault}), and fails unless all are 0. The documented costs of a guest feeder
+ * and of a slow clock are counted as {@code accepted}, and do not fail the day ({@code
+ * RouteOracle.isAccepted}).
  */
 final class BadDayRun {
   /**
@@ -173,7 +174,10 @@ final class BadDayRun {
       case NODE_CLOCKS_AHEAD -> cluster.clock().setError(LARGE_CLOCK_ERROR);
       case NODE_CLOCKS_BEHIND -> cluster.clock().setError(LARGE_CLOCK_ERROR.negated());
       case KEA_CLOCK_AHEAD -> primary().clock().setError(SMALL_CLOCK_ERROR);
-      case KEA_CLOCK_BEHIND -> primary().clock().setError(SMALL_CLOCK_ERROR.negated());
+      case KEA_CLOCK_BEHIND -> {
+        primary().clock().setError(SMALL_CLOCK_ERROR.negated());
+        oracle.recordClockSetBack(SMALL_CLOCK_ERROR);
+      }
       case KEA_BOOTS_AHEAD -> {
         primary().powerOff();
         grantWhileAhead();

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.toSet;
 import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.process.SimulatedTime;
 import bindery.deploy.testbed.router.ParsedClientData;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -38,6 +39,8 @@ final class RouteOracle {
   private Set<Grant> removedTestGrants = Set.of();
   private final Set<String> contested = new HashSet<>();
   private long lastFedByNodeClock;
+  private long setBackAt;
+  private long setBackSeconds;
 
   RouteOracle(
       BadDay day,
@@ -85,6 +88,12 @@ final class RouteOracle {
     contested.add(grant.prefix());
   }
 
+  /** Records that Kea's clock was set back. It is corrected later. */
+  void recordClockSetBack(Duration step) {
+    setBackAt = time.now();
+    setBackSeconds = step.toSeconds();
+  }
+
   void recordTakeover() {
     contested.clear();
   }
@@ -95,17 +104,28 @@ final class RouteOracle {
 
   /**
    * Returns true for the two documented costs of a guest. Its test leases are served until they
-   * expire or are removed, and a prefix that it grants again keeps its route until the takeover.
+   * expire or are removed, and a prefix that it grants again keeps its route until the takeover. A
+   * third cost is that a grant can expire late if Kea's clock has shown its time twice.
    */
   boolean isAccepted(RouteFault fault) {
     return switch (fault.kind()) {
       case MISSING, WRONG -> contested.contains(fault.subject());
       case SURPLUS ->
-          customers.testGrants().stream()
-              .filter(grant -> !removedTestGrants.contains(grant) && !hasEnded(grant))
+          Stream.concat(
+                  customers.testGrants().stream()
+                      .filter(grant -> !removedTestGrants.contains(grant) && !hasEnded(grant)),
+                  customers.grants().stream().filter(this::mayExpireLate))
               .anyMatch(grant -> grant.prefix().equals(fault.subject()));
       case OUTDATED, FAILED -> false;
     };
+  }
+
+  // Only a grant from before the step back has the right time at the server.
+  private boolean mayExpireLate(Grant grant) {
+    return setBackSeconds > 0
+        && grant.serverEnd() > grant.end() - MARGIN_SECONDS
+        && grant.end() > setBackAt - setBackSeconds
+        && grant.end() + setBackSeconds > time.now() - MARGIN_SECONDS;
   }
 
   /** Returns true if Kea's grants can reach the cluster. */
