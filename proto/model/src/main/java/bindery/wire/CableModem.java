@@ -8,7 +8,8 @@ import java.util.Optional;
 
 /**
  * Finds the MAC address of a client's cable modem, which a CMTS adds to the relayed message as a
- * CableLabs vendor option (CL-SP-CANN-DHCP-Reg, CL_OPTION_CM_MAC_ADDRESS).
+ * CableLabs vendor option (CL-SP-CANN-DHCP-Reg, CL_OPTION_CM_MAC_ADDRESS). The store's rows depend
+ * on the result, so a change needs a new cluster level.
  */
 public final class CableModem {
   private static final int CABLELABS = 4491;

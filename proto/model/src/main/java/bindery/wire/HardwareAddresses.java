@@ -8,7 +8,8 @@ import java.util.List;
 
 /**
  * Holds the hardware addresses that a client's own message shows. Unlike an address in a server's
- * lease record, they cannot be those of a former client. An absent address is empty.
+ * lease record, they cannot be those of a former client. An absent address is empty. The store's
+ * rows depend on the results, so a change needs a new cluster level.
  *
  * @param duid the octets of the client's DUID
  * @param fromRelay from option 79 (RFC 6939)

@@ -184,6 +184,26 @@ final class MissingRelayDataTest {
   }
 
   @Test
+  void searchByLine_amongManyExpiredLeases_findsTheLiveOneWithACachedCount() {
+    feedClients(1_500);
+    Exchange.Builder late = grant(ALICE, PREFIX).setCltt(START + 4_000);
+    late.getLeasesBuilder(0).setGranted(START + 4_000);
+    fixture.store.runUntil(START + 4_000).feed(late);
+    AtomicInteger barriers = new AtomicInteger();
+    fixture.barrier =
+        () -> {
+          barriers.incrementAndGet();
+          return fixture.store.barrier();
+        };
+
+    for (int i = 0; i < 3; i++) {
+      assertThat(warnings(request().setInterfaceId("port-7")).get(0)).startsWith("1 live lease");
+    }
+
+    assertThat(barriers).as("one for each search, and one for the count").hasValue(4);
+  }
+
+  @Test
   void searchByRemoteId_thatWaitsForTheCount_hasItAtOnce() {
     dropSearchIndex();
     feedClients(21_000);

@@ -37,6 +37,11 @@ public record SearchTerm(long hashes, int size) {
     return new SearchTerm(of(field, part, 0, part.size()).hashes, Integer.BYTES);
   }
 
+  /** Returns false if the term finds several values with one main part. */
+  public boolean isWhole() {
+    return size == Long.BYTES;
+  }
+
   /** Returns the term's rows within one of the {@link SearchIndexKeys#RANGES}. */
   public KeyRange rowsIn(KeyRange range) {
     byte[] prefix = new RowEncoder(1 + Long.BYTES).bytes(range.from()).u64(hashes).toArray();

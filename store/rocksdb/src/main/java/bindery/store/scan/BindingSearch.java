@@ -171,7 +171,7 @@ public final class BindingSearch {
         byte[] indexKey = scan.copyKey();
         BindingKey key = SearchIndexKeys.binding(indexKey);
         BindingRecord binding = BindingCodec.decode(key, readRow(reader, key));
-        if (isFirstRow(indexKey, rows, binding)
+        if ((term.isWhole() || isFirstRow(indexKey, rows, binding))
             && !visitLeases(BindingDetails.of(binding, clocks), visitor)) {
           return false;
         }

@@ -13,53 +13,29 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the links on which a source has clients, by the first bindings of each link. Part of the
- * replicated rules.
+ * Finds the links on which a source has clients, by the first bindings of each link. {@link #of} is
+ * part of the replicated rules.
  */
 final class ServedLinks {
   // Each entry of the source rewrites the row that lists them.
   private static final int LINKS_MAX = 200;
 
   private static final int CLIENTS_MIN = 3;
-  // These bound the time of the apply thread, for each served link and for each link of the sample.
-  // A link with more bindings counts as large.
-  private static final int BINDINGS_BEFORE_SAMPLING_MAX = 16;
+  // Bounds the time of the apply thread. A link with more bindings counts as large.
   private static final int BINDINGS_MAX = 1_000;
 
   private static final int UNKNOWN_LINK = 0;
 
   private ServedLinks() {}
 
-  /**
-   * Returns the ids of those that are not {@linkplain #isSmall small}, in ascending order; an even
-   * sample if there are too many. The last client of a small link may have left, so no grant need
-   * ever follow there.
-   */
-  static List<Integer> withoutSmall(RowReader reader, int source) {
-    // Many small links must not push the large ones out of the sample.
-    List<Integer> candidates =
-        served(reader, source)
-            .filter(link -> !isSmall(reader, link, source, BINDINGS_BEFORE_SAMPLING_MAX))
-            .toList();
-    return sample(candidates).stream().filter(link -> !isSmall(reader, link, source)).toList();
-  }
-
-  /**
-   * Returns the ids that level 11 stores, in ascending order; an even sample if there are too many.
-   */
-  static List<Integer> includingSmall(RowReader reader, int source) {
-    return sample(served(reader, source).toList());
-  }
-
-  private static Stream<Integer> served(RowReader reader, int source) {
+  /** Returns their ids in ascending order; an even sample if there are too many. */
+  static List<Integer> of(RowReader reader, int source) {
     List<Integer> all = new ArrayList<>(List.of(UNKNOWN_LINK));
     reader.topology().links().forEach(link -> all.add(link.getId()));
-    return all.stream().filter(link -> isServed(reader, link, source)).sorted();
-  }
-
-  private static List<Integer> sample(List<Integer> links) {
-    int count = Math.min(links.size(), LINKS_MAX);
-    return IntStream.range(0, count).mapToObj(i -> links.get(i * links.size() / count)).toList();
+    List<Integer> served =
+        all.stream().filter(link -> isServed(reader, link, source)).sorted().toList();
+    int count = Math.min(served.size(), LINKS_MAX);
+    return IntStream.range(0, count).mapToObj(i -> served.get(i * served.size() / count)).toList();
   }
 
   private static boolean isServed(RowReader reader, int link, int source) {
@@ -73,13 +49,9 @@ final class ServedLinks {
    * Expired leases count, because their clients may have renewed at a host without a feeder.
    */
   static boolean isSmall(RowReader reader, int link, int source) {
-    return isSmall(reader, link, source, BINDINGS_MAX);
-  }
-
-  private static boolean isSmall(RowReader reader, int link, int source, int bindingsMax) {
     int clients = 0;
     try (RowIterator rows = bindingsOf(reader, link)) {
-      for (int read = 0; read < bindingsMax && clients < CLIENTS_MIN; read++) {
+      for (int read = 0; read < BINDINGS_MAX && clients < CLIENTS_MIN; read++) {
         if (!rows.next()) {
           return true;
         }

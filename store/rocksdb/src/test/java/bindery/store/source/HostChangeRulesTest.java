@@ -37,8 +37,6 @@ final class HostChangeRulesTest {
     hosts.store.addLink("unused", "2001:db8:3::/64");
     hosts.store.stepAll();
     hosts.owner.send(onSecondLink(NOW));
-    hosts.owner.send(put(14, NOW).linkAddress("2001:db8:2::1"));
-    hosts.owner.send(put(15, NOW).linkAddress("2001:db8:2::1"));
     // The session names no host, so only its batches name the machine.
     long next = hosts.source().getFeeders(0).getLastSequence() + 1;
     hosts.store.apply(
@@ -73,7 +71,7 @@ final class HostChangeRulesTest {
   void otherMachine_holdsWhatItLacks() {
     hosts.resync(start(SECOND), 0, 1, 2);
 
-    assertThat(hosts.onHold()).isEqualTo(4);
+    assertThat(hosts.onHold()).isEqualTo(2);
   }
 
   @ParameterizedTest
@@ -86,7 +84,7 @@ final class HostChangeRulesTest {
   }
 
   @Test
-  void formerOwner_staysUntilTheNewOneHasServedEachLinkWithThreeClients() {
+  void formerOwner_staysUntilTheNewOneHasServedEachLinkWithLeases() {
     Feed next = start(SECOND);
     next.send(BEGIN_SYNC);
     next.send(onSecondLink(NOW + 1));
