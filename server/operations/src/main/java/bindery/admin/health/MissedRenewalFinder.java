@@ -47,6 +47,11 @@ final class MissedRenewalFinder {
   private static final int ROUNDING_SECONDS = 3;
   private static final int DRIFT_DIVISOR = 10_000; // a client's clock may be off by 100 ppm
 
+  // The renewal timers that are assumed until one is learned, as a share of the lifetime.
+  private static final int USUAL_TIMER_PERCENT = 50;
+  private static final int SLOW_TIMER_PERCENT = 80;
+  private static final int WAVE_PERCENT = 90;
+
   private final LongSupplier nanoClock;
   private Map<Integer, Silence> silences = Map.of();
   private long nextSampleNanos;
@@ -154,8 +159,12 @@ final class MissedRenewalFinder {
       silence.finding = null;
       return;
     }
+    int timerPercent =
+        isOneWave(clients, silence.lastGrant) ? SLOW_TIMER_PERCENT : USUAL_TIMER_PERCENT;
     long missed =
-        clients.stream().filter(each -> wasDue(each, ages, silence.lastGrant, now)).count();
+        clients.stream()
+            .filter(each -> wasDue(each, ages, timerPercent, silence.lastGrant, now))
+            .count();
     if (missed >= MISSED_MIN) {
       silence.finding =
           MissedRenewals.newBuilder()
@@ -167,17 +176,37 @@ final class MissedRenewalFinder {
   }
 
   /**
-   * Returns true if the client should have renewed between these times, by the slowest common
-   * timer. Without a learned one, it may renew between a quarter and 80% of the lifetime. A client
-   * with a shorter timer also renews at least once in that time.
+   * Returns true if nearly all clients got their leases in the quarter of a lifetime before the
+   * last grant, as after an outage. Only then can a slow timer explain a long silence. Otherwise
+   * the first leases would expire before the slow timer allows a warning.
    */
-  private static boolean wasDue(LastGrant client, Map<Long, Long> ages, long after, long before) {
-    if (client.validEnd() == Long.MAX_VALUE || client.validEnd() <= client.granted()) {
+  private static boolean isOneWave(List<LastGrant> clients, long lastGrant) {
+    List<LastGrant> live =
+        clients.stream().filter(each -> mustRenew(each) && each.validEnd() > lastGrant).toList();
+    long recent =
+        live.stream()
+            .filter(each -> lastGrant - each.granted() <= (each.validEnd() - each.granted()) / 4)
+            .count();
+    return 100 * recent >= (long) WAVE_PERCENT * live.size();
+  }
+
+  private static boolean mustRenew(LastGrant client) {
+    return client.validEnd() != Long.MAX_VALUE && client.validEnd() > client.granted();
+  }
+
+  /**
+   * Returns true if the client should have renewed between these times, by the slowest common
+   * timer. Without a learned one, it may renew between a quarter and {@code timerPercent} of the
+   * lifetime. A client with a shorter timer also renews at least once in that time.
+   */
+  private static boolean wasDue(
+      LastGrant client, Map<Long, Long> ages, int timerPercent, long after, long before) {
+    if (!mustRenew(client)) {
       return false;
     }
     long lifetime = client.validEnd() - client.granted();
     long earliest = ages.getOrDefault(lifetime, lifetime / 4);
-    long latest = ages.getOrDefault(lifetime, lifetime * 4 / 5);
+    long latest = ages.getOrDefault(lifetime, lifetime * timerPercent / 100);
     // A learned age can be a little too high. The clients that have left a wave would then seem due
     // after its end.
     long margin = ROUNDING_SECONDS + earliest / DRIFT_DIVISOR;
