@@ -25,12 +25,15 @@ final class ScriptedDaysTest {
     return play(setup, 14, events);
   }
 
-  @SuppressWarnings("try") // closing the log is its only use
   private Scores play(String setup, int clients, String events) {
-    Day day =
+    return play(
         Day.parse(
             "setup=%s clients=%s pool=64 lifetime=600 affinity=true seconds=1200; %s"
-                .formatted(setup, clients, events));
+                .formatted(setup, clients, events)));
+  }
+
+  @SuppressWarnings("try") // closing the log is its only use
+  private Scores play(Day day) {
     try (ProductLog unused = ProductLog.into(story)) {
       Scores scores = DayRunner.run(day, story);
       assertThat(scores.minutes(Score.CRASH)).as(text()).isZero();
@@ -69,6 +72,30 @@ final class ScriptedDaysTest {
     assertThat(scores.faults()).contains(Score.UNFED_WARNED, Score.NEEDLESS_WARNING);
     assertThat(scores.minutes(Score.NEEDLESS_WARNING)).isBetween(3.0, 6.0);
     assertThat(scores.isSilent()).isFalse();
+  }
+
+  @Test
+  void routersMoveToAServerWithoutAFeeder_warnsInTime_althoughTheNodeHasForgottenTheTimer() {
+    Scores scores =
+        play(
+            Day.parse(
+                "setup=kea-csv clients=50 pool=64 lifetime=3600 affinity=true seconds=5400; 2400 move"
+                    + " 1 at-t1; 2400 move 2 at-t1; 2400 kill-feeder B 99999; 2460 restore 120"));
+
+    assertThat(scores.faults()).as(text()).contains(Score.UNFED_WARNED);
+    assertThat(scores.isSilent()).as(text()).isFalse();
+  }
+
+  @Test
+  void takeoverOnSmallLinks_neverSaysThatNobodyHeldALeaseOfTheFormerHost() {
+    Scores scores =
+        play(
+            Day.parse(
+                "setup=kea-csv clients=2 pool=64 lifetime=600 affinity=true seconds=1800; 60"
+                    + " kill-feeder A 1200; 120 move 1 at-t1; 600 redial 3; 660 redial 4; 690 redial"
+                    + " 1; 780 release 2; 810 release 4"));
+
+    assertThat(scores.minutes(Score.WRONG_NOBODY)).as(text()).isZero();
   }
 
   @Test

@@ -2,7 +2,6 @@ package bindery.store.apply;
 
 import bindery.log.v1.Indexing;
 import bindery.log.v1.Job;
-import bindery.store.model.ClusterTime;
 import bindery.store.model.LevelRules;
 import bindery.store.rocks.RowBatch;
 import bindery.store.rocks.RowReader;
@@ -15,7 +14,7 @@ import bindery.store.source.SourceGapRows;
  *
  * @param reader the state before the entry, which still has the lower level
  */
-record LevelSteps(RowReader reader, RowBatch batch, ClusterTime time) {
+record LevelSteps(RowReader reader, RowBatch batch) {
   void raiseTo(LevelRules rules) {
     if (rules.indexesSearchKeys() && !reader.rules().indexesSearchKeys()) {
       PendingJobs jobs = new PendingJobs(reader);

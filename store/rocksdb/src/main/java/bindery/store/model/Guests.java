@@ -103,6 +103,10 @@ public final class Guests {
     onInterrupted(guest, since);
   }
 
+  public static void setSmallLinks(Guest.Builder guest, List<Integer> links) {
+    guest.clearSmallLinks().addAllSmallLinks(links);
+  }
+
   /** Notes that a following feeder's server serves the clients of a link. */
   public static void onLinkServed(Guest.Builder guest, int link) {
     List<Integer> others = guest.getUnservedLinksList().stream().filter(id -> id != link).toList();

@@ -18,8 +18,8 @@ public record LevelRules(long level) {
     return level >= 12;
   }
 
-  /** The record of a former owner lists no link with fewer than three clients that must renew. */
-  public boolean omitsSmallLinksOfFormerOwner() {
+  /** The record of a former owner says which of its links are too small to expect a grant. */
+  public boolean storesSmallLinksOfFormerOwner() {
     return level >= 12;
   }
 

@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Finds the links on which a source has clients, by the first bindings of each link. {@link #of} is
- * part of the replicated rules.
+ * Finds the links on which a source has clients, by the first bindings of each link. Part of the
+ * replicated rules.
  */
 final class ServedLinks {
   // Each entry of the source rewrites the row that lists them.

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Remembers which links had almost no clients when a host lost its feeder's name at level 11. The
  * last client of such a link may have left, so no warning must wait for a grant there. From level
- * 12 on, a takeover stores no such link ({@link ServedLinks}).
+ * 12 on, the former owner's row lists them instead.
  *
  * <p>The links are counted at the takeover, because a large link looks the same once its leases are
  * purged. No row of level 11 has room for the result. So each node keeps it in a file beside its

@@ -7,12 +7,12 @@ import static bindery.store.apply.TwoHosts.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Alive;
+import bindery.log.v1.Guest;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
 import bindery.store.StoreView;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,32 +49,19 @@ final class LevelDifferencesTest {
     return link;
   }
 
-  private static List<Integer> linksOfFormerOwner(TwoHosts hosts) {
-    return hosts.source().getFeeders(1).getGuest().getUnservedLinksList();
-  }
-
+  // A small link must stay among the unserved ones, because the history of its clients is in doubt.
   @ParameterizedTest(name = "level {0}, {1} clients that renew, {2} infinite leases")
-  @CsvSource({"11,2,0,true", "12,2,0,false", "12,3,0,true", "12,2,20,false", "12,3,20,true"})
-  void takeover_storesASmallLinkOnlyAtLevel11(
-      int level, int renewing, int infinite, boolean isStored) {
+  @CsvSource({"11,2,0,false", "12,2,0,true", "12,3,0,false", "12,2,20,true", "12,3,20,false"})
+  void takeover_marksASmallLinkOnlyAtLevel12(
+      int level, int renewing, int infinite, boolean isMarked) {
     try (TwoHosts hosts = atLevel(level)) {
       int link = addLink(hosts, 10, renewing, infinite);
 
       hosts.takeOver();
 
-      assertThat(linksOfFormerOwner(hosts).contains(link)).isEqualTo(isStored);
-    }
-  }
-
-  @Test
-  void takeover_amongManySmallLinks_storesEachLargeOne() {
-    try (TwoHosts hosts = atLevel(12)) {
-      IntStream.range(10, 212).forEach(client -> addLink(hosts, client, 1, 0));
-      int last = addLink(hosts, 220, 3, 0);
-
-      hosts.takeOver();
-
-      assertThat(linksOfFormerOwner(hosts)).containsExactly(0, last);
+      Guest former = hosts.source().getFeeders(1).getGuest();
+      assertThat(former.getUnservedLinksList()).contains(link);
+      assertThat(former.getSmallLinksList().contains(link)).isEqualTo(isMarked);
     }
   }
 
