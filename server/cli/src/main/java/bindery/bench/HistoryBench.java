@@ -35,8 +35,8 @@ import picocli.CommandLine.Spec;
  * <p>The CPU time is that of applying the log entries. A tenth of the updates are releases, and
  * nearly as many are new grants. Lookups alternate between a small and a large store. A lookup's
  * time is the median of 2,001 lookups of a random prefix with ten periods. A record's size is that
- * of the history column family's files, with its indexes, divided by the records. Each record has an address, a
- * prefix and relay data.
+ * of the history column family's files, with its indexes, divided by the records. Each record has
+ * an address, a prefix and relay data.
  */
 @picocli.CommandLine.Command(
     name = "history",

@@ -35,8 +35,7 @@ public final class SmallLinks {
 
   private final Path file;
 
-  @GuardedBy("this")
-  private final NavigableMap<Integer, List<Integer>> byGuest = new TreeMap<>();
+  @GuardedBy("this") private final NavigableMap<Integer, List<Integer>> byGuest = new TreeMap<>();
 
   private SmallLinks(Path file) {
     this.file = file;
