@@ -16,9 +16,12 @@ import bindery.store.row.AnswerClocks;
 import bindery.store.row.BindingChange;
 import bindery.store.row.BindingKey;
 import bindery.store.row.BindingState;
+import bindery.store.row.ClientIdentifiers;
 import bindery.store.row.ClientLine;
 import bindery.store.row.EncodedClientData;
+import bindery.store.row.IndexedField;
 import bindery.store.row.LeaseDescription;
+import bindery.store.row.SearchTerm;
 import bindery.store.row.StoredLease;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -233,6 +236,9 @@ final class ArchitectureTest {
                               StoredLease.class,
                               LeaseDescription.class,
                               EncodedClientData.class,
+                              ClientIdentifiers.class,
+                              IndexedField.class,
+                              SearchTerm.class,
                               OlderVersionFinder.class,
                               UnchangedDetector.class))));
 
