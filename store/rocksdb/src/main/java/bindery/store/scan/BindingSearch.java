@@ -35,8 +35,8 @@ import java.util.function.Function;
  * Searches a snapshot for an operator, through an index or by scanning all bindings. Expired leases
  * are included.
  *
- * <p>Methods block, and return false if the visitor stopped the search. Range reads bypass the
- * block cache, except those of the search index. Not thread-safe.
+ * <p>Methods block, and return false if the visitor stopped the search. Reads of ranges that can be
+ * large bypass the block cache. Not thread-safe.
  */
 public final class BindingSearch {
   // An iterator pins memtables and files, and a visitor may wait for a slow client.
@@ -320,7 +320,9 @@ public final class BindingSearch {
   }
 
   private RangeScan openRange(ColumnFamily family, byte[] prefix) {
-    return new RangeScan(pinned, family, true, 0, KeyRange.of(prefix, List.of()));
+    // Without the cache, each seek in a large store would read the index blocks of its files again.
+    boolean isBulk = family == ColumnFamily.RELAY || family == ColumnFamily.LEASE;
+    return new RangeScan(pinned, family, isBulk, 0, KeyRange.of(prefix, List.of()));
   }
 
   private BindingDetails read(BindingKey key) {
