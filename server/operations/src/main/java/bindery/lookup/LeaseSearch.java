@@ -130,7 +130,10 @@ final class LeaseSearch {
   SearchMatches visit(BindingSearch bindings, BindingSearch.Visitor visitor) {
     MatchCollector collector = new MatchCollector(visitor);
     List<SearchKey> scanned = new ArrayList<>();
-    for (SearchKey key : keys) {
+    // This order does not depend on the search index, so neither does the list of matched keys.
+    List<SearchKey> ordered = new ArrayList<>(keys);
+    ordered.sort(Comparator.comparing(key -> !(key instanceof SearchKey.Indexed)));
+    for (SearchKey key : ordered) {
       if (needsScan(key, bindings.hasSearchIndex())) {
         scanned.add(key);
       } else if (visitIndex(key, bindings, collector)) {

@@ -98,7 +98,7 @@ public final class SearchIndexKeys {
   }
 
   private static long bytesMax(int relayDataSize, int values, int targetSize) {
-    long rows = relayDataSize / OPTION_SIZE_MIN + values + OTHER_VALUES_MAX;
+    long rows = (long) relayDataSize / OPTION_SIZE_MIN + values + OTHER_VALUES_MAX;
     return rows * (TARGET_OFFSET + targetSize);
   }
 
