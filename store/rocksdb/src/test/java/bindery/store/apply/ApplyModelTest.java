@@ -2,11 +2,13 @@ package bindery.store.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
 import bindery.log.v1.Job;
 import bindery.log.v1.Result;
 import bindery.log.v1.Source;
 import bindery.log.v1.Step;
+import bindery.log.v1.Sweep;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -63,7 +65,7 @@ public class ApplyModelTest {
           "2001:db8:f001::1",
           "3fff:1::1");
 
-  /** So small that jobs take many steps. No sweep goes on hold. */
+  /** So small that jobs take many steps. A sweep goes on hold only if it omits every lease. */
   static final JobLimits LIMITS = new JobLimits(2, 1_000, 1_000, 1_000);
 
   public static final LogEntryApplier APPLIER = new LogEntryApplier(LIMITS, EntryLimits.STANDARD);
@@ -139,10 +141,16 @@ public class ApplyModelTest {
       purge = apply(store, command);
     }
     for (List<Job> jobs = jobs(store); !jobs.isEmpty(); jobs = jobs(store)) {
-      Step.Builder step =
-          Step.newBuilder().setJob(jobs.get(0).getId()).setCursor(jobs.get(0).getCursor());
-      assertThat(apply(store, command.toBuilder().setStep(step).build()).getStep().getTaken())
-          .isTrue();
+      Job job = jobs.get(0);
+      if (job.getSweep().getPhase() == Sweep.Phase.HELD) { // the model has no holds
+        AcceptSweep.Builder accept = AcceptSweep.newBuilder().setSource(job.getSweep().getSource());
+        assertThat(apply(store, command.toBuilder().setAcceptSweep(accept).build()).hasRefusal())
+            .isFalse();
+      } else {
+        Step.Builder step = Step.newBuilder().setJob(job.getId()).setCursor(job.getCursor());
+        assertThat(apply(store, command.toBuilder().setStep(step).build()).getStep().getTaken())
+            .isTrue();
+      }
     }
     try (StoreView view = store.view()) {
       Result expected =
