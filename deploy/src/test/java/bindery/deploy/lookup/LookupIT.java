@@ -349,8 +349,9 @@ final class LookupIT {
     CommandResult found = ask(1, "lease", "find", "--subscriber-id", "customer 4712");
 
     assertThat(found.exitCode()).isEqualTo(4);
-    // Seven were fed without it. Answers omit it for the eighth, after its client's direct release.
-    assertThat(found.err()).contains("Warning: 8 live leases lack relay data");
+    // Seven were fed without it. Answers also omit it for an eighth, after its client's direct
+    // release, but a search by line finds that one.
+    assertThat(found.err()).contains("Warning: 7 live leases lack relay data");
     assertThat(api("desk").get(200, "leases", "subscriber_id=customer 4712").get("result").asText())
         .isEqualTo("unknown");
   }
