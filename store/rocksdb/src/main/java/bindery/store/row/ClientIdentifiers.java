@@ -52,7 +52,9 @@ public final class ClientIdentifiers {
     List<String> hostnames = new ArrayList<>(0);
     for (LeaseRecord lease : binding.leases().values()) {
       String hostname = lease.description().hostname();
-      if (!hostname.isEmpty()) {
+      // A further lease with the same name must not count as a change.
+      boolean isRepeated = !hostnames.isEmpty() && hostname.equals(hostnames.get(0));
+      if (!hostname.isEmpty() && !isRepeated) {
         hostnames.add(hostname);
       }
     }
@@ -101,9 +103,10 @@ public final class ClientIdentifiers {
     List<RelayHop> relays = hops();
     List<Bytes> values = new ArrayList<>(0);
     for (int i = relays.size() - 1; i >= 0; i--) {
-      for (DhcpOption option : relays.get(i).options()) {
-        if (option.code() == code) {
-          values.add(option.data());
+      List<DhcpOption> options = relays.get(i).options();
+      for (int j = 0; j < options.size(); j++) { // an iterator is slow without the C2 compiler
+        if (options.get(j).code() == code) {
+          values.add(options.get(j).data());
         }
       }
     }
