@@ -8,7 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** Tells a verification whether an index without values has a row. */
+/** Checks for a verification whether an index without values has a row. */
 final class IndexLookup {
   private final PinnedSnapshot pinned;
   private final Map<ColumnFamily, KeyChecksum> assumed = new EnumMap<>(ColumnFamily.class);

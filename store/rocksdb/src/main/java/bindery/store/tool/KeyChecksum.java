@@ -10,7 +10,7 @@ import java.util.List;
  * Compares the keys that an index should have, in any order, with those that it has.
  *
  * <p>Most indexes are in another order than their bindings, so a lookup of each key would read and
- * decompress a block for each. This class needs one scan, but cannot tell which keys differ.
+ * decompress a block for each. This class needs one scan, but cannot name the keys that differ.
  */
 final class KeyChecksum {
   private final ColumnFamily family;
