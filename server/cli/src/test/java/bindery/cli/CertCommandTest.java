@@ -2,12 +2,15 @@ package bindery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -215,7 +218,7 @@ final class CertCommandTest {
   void issue_existingFiles_areNotOverwritten() throws IOException {
     cert("node", "n1");
     String original = Files.readString(file("n1.crt"));
-    CommandRun again = cert("node", "n1");
+    CommandRun again = cert("node", "n1", "--address", "10.0.0.1");
     assertThat(again.exit()).isEqualTo(1);
     assertThat(again.err()).contains("already exists", "bindery cert renew n1");
     assertThat(Files.readString(file("n1.crt"))).isEqualTo(original);
@@ -223,6 +226,85 @@ final class CertCommandTest {
     assertThat(other.exit()).isEqualTo(1);
     assertThat(other.err())
         .contains("a CA already exists; replacing it would invalidate its certificates");
+  }
+
+  private Map<Path, String> contents() throws IOException {
+    Map<Path, String> contents = new HashMap<>();
+    try (Stream<Path> all = Files.list(file(""))) {
+      for (Path path : all.toList()) {
+        contents.put(path, Files.readString(path));
+      }
+    }
+    return contents;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "node n1 --address fd00::1,n1.example | node n1 --address n1.example,fd00:0::1 | 0",
+        "node n1 --days 9000 | node n1 --days 9000 | 0",
+        "client k --role feeder --source a,b | client k --role feeder --source b,a | 0",
+        "node n1 | ca --cluster edge-north | 0",
+        "node n1 | ca --cluster edge-north --days 3649 | 1",
+        "node n1 --address fd00::1,fd00::2 | node n1 --address fd00::1 | 1",
+        "node n1 | node n1 --days 364 | 1",
+        "node n1 | node n1 --days 366 | 1",
+        "node n1 | client n1 --role operator | 1",
+        "client k --role viewer | client k --role operator | 1",
+        "client k --role feeder --source a | client k --role feeder --source a,b | 1"
+      })
+  void issue_repeated_succeedsOnlyWithTheSameArguments(String first, String second, int exit)
+      throws IOException {
+    assertThat(cert(first.split(" ")).err()).doesNotContain("nothing has changed");
+    Map<Path, String> before = contents();
+
+    CommandRun again = cert(second.split(" "));
+
+    assertThat(again.exit()).isEqualTo(exit);
+    assertThat(again.err()).contains("already exists");
+    assertThat(again.err().contains("nothing has changed")).isEqualTo(exit == 0);
+    assertThat(contents()).isEqualTo(before);
+  }
+
+  @Test
+  void issue_repeatedForAnUnusableCertificate_failsWithTheReason() throws IOException {
+    CommandRun first = cert("node", "n1");
+    assertThat(cert("node", "n1").out()).isEqualTo(first.out());
+    cert("revoke", "n1");
+    assertThat(cert("node", "n1").err()).contains("Error: ", "is revoked");
+
+    cert("node", "n2");
+    Files.delete(file("n2.key"));
+    assertThat(cert("node", "n2").err()).contains("Error: ", "n2.key is missing");
+
+    cert("node", "n3");
+    for (String name : List.of("ca.crt", "ca.key", "ca.crl")) {
+      Files.delete(file(name));
+    }
+    createCa();
+    assertThat(cert("node", "n3").err()).contains("Error: ", "another CA");
+  }
+
+  @Test
+  void show_json_printsAnObjectForEachCertificateAndCrl() throws IOException {
+    cert("node", "n1", "--address", "10.0.0.1");
+    cert("revoke", "n1");
+
+    CommandRun run =
+        cert(
+            "show", file("n1.crt").toString(), file("ca.crl").toString(), "-ojson", "--within=400");
+
+    assertThat(run.exit()).isEqualTo(3);
+    assertThat(run.lines()).hasSize(2);
+    JsonNode certificate = new ObjectMapper().readTree(run.lines().get(0));
+    assertThat(certificate.path("kind").asText()).isEqualTo("certificate");
+    assertThat(certificate.at("/uris/0").asText()).isEqualTo("bindery:edge-north/node/n1");
+    assertThat(certificate.at("/hosts/1").asText()).isEqualTo("10.0.0.1");
+    assertThat(certificate.path("valid").asBoolean(true)).isFalse();
+    JsonNode crl = new ObjectMapper().readTree(run.lines().get(1));
+    assertThat(crl.at("/revoked/0/number").asText()).isEqualTo(serialNumber("n1.crt"));
+    assertThat(crl.path("valid").asBoolean()).isTrue();
   }
 
   @ParameterizedTest

@@ -7,6 +7,7 @@ import bindery.cli.admin.ApiFanOut.ComparedReplies;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.print.FormatArguments;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;

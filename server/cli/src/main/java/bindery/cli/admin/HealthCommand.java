@@ -5,6 +5,8 @@ import bindery.apiclient.ApiException;
 import bindery.cli.admin.ApiFanOut.ComparedReplies;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
+import bindery.cli.print.FormatArguments;
+import bindery.cli.print.OutputFormat;
 import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;

@@ -4,6 +4,8 @@ import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
+import bindery.cli.print.FormatArguments;
+import bindery.cli.print.OutputFormat;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;

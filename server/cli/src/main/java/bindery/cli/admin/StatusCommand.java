@@ -4,6 +4,7 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
+import bindery.cli.print.FormatArguments;
 import bindery.command.BaseCommand;
 import bindery.command.Durations;
 import bindery.command.ExitCode;

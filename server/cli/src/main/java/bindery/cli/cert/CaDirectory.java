@@ -97,7 +97,8 @@ record CaDirectory(Path path) {
     }
   }
 
-  private CertificateAndKey read(String name) throws IOException {
+  /** Reads a certificate and its key; throws if they do not match. */
+  CertificateAndKey read(String name) throws IOException {
     KeyPairFiles.Loaded identity = new KeyPairFiles(certificateFile(name), keyFile(name)).read();
     return new CertificateAndKey(identity.chain().get(0), identity.key());
   }

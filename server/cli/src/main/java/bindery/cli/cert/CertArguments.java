@@ -2,6 +2,7 @@ package bindery.cli.cert;
 
 import bindery.model.PlainName;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine;
@@ -36,6 +37,13 @@ final class CertArguments {
       throw new ParameterException(command, "--days " + days + " (expected 1.." + DAYS_MAX + ")");
     }
     return Instant.now().plus(Duration.ofDays(days));
+  }
+
+  /** Returns the {@code --days} of a certificate, unless the CA's expiry has shortened it. */
+  static long daysOf(X509Certificate certificate) {
+    return Duration.between(
+            certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant())
+        .toDays(); // rounds the backdating away
   }
 
   static String checkName(String label, String text, CommandLine command) {

@@ -46,20 +46,18 @@ final class CertCaCommand extends BaseCommand {
     CaDirectory directory = arguments.caDirectory();
     var notAfter = CertArguments.notAfter(days, commandLine());
     if (directory.contains(CaDirectory.CA)) {
-      throw new CommandException(
-          ExitCode.ERROR,
-          directory.path()
-              + ": a CA already exists; replacing it would invalidate its certificates (expected"
-              + " another --dir)");
+      CertificateAuthority existing = requireSame(directory, name);
+      printPaths(directory);
+      printMessage(
+          "the CA of cluster %s already exists, valid until %s; nothing has changed"
+              .formatted(name, existing.expiry()));
+      return ExitCode.OK.number();
     }
     CertificateAuthority ca =
         CertificateAuthority.create(name, CertArguments.notBefore(), notAfter);
     directory.write(CaDirectory.CA, ca.credentials());
     directory.write(ca.signCrl(Optional.empty(), List.of(), Instant.now(), ca.expiry()));
-    out().println(directory.certificateFile(CaDirectory.CA));
-    out().println(directory.keyFile(CaDirectory.CA));
-    out().println(directory.crlFile());
-    out().flush();
+    printPaths(directory);
     printMessage(
         "created the CA of cluster "
             + name
@@ -69,5 +67,28 @@ final class CertCaCommand extends BaseCommand {
             + directory.certificateFile(CaDirectory.CA).getFileName()
             + " to every node and client; keep the CA key here.");
     return ExitCode.OK.number();
+  }
+
+  /** Returns the existing CA, if it is valid and these arguments would have created it. */
+  private CertificateAuthority requireSame(CaDirectory directory, String name)
+      throws CommandException {
+    CertificateAuthority ca = directory.loadCa();
+    long existingDays = CertArguments.daysOf(ca.credentials().certificate());
+    if (!ca.cluster().equals(name) || existingDays != days || ca.expiry().isBefore(Instant.now())) {
+      throw new CommandException(
+          ExitCode.ERROR,
+          String.format(
+              "%s: a CA already exists; replacing it would invalidate its certificates (expected"
+                  + " another --dir). It has --cluster %s and --days %s, and is valid until %s",
+              directory.path(), ca.cluster(), existingDays, ca.expiry()));
+    }
+    return ca;
+  }
+
+  private void printPaths(CaDirectory directory) {
+    out().println(directory.certificateFile(CaDirectory.CA));
+    out().println(directory.keyFile(CaDirectory.CA));
+    out().println(directory.crlFile());
+    out().flush();
   }
 }

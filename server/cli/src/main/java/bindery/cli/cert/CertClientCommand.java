@@ -6,7 +6,6 @@ import bindery.command.ExitCode;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.Role;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -77,16 +76,16 @@ final class CertClientCommand extends BaseCommand {
     for (String source : sources) {
       sourceNames.add(CertArguments.checkName("--source", source, commandLine()));
     }
-    Instant notAfter = validity.notAfter();
     CertificatePrincipal principal = new CertificatePrincipal(role, name, sourceNames);
-    CertificateIssuer.Issued issued =
-        CertificateIssuer.issue(arguments.caDirectory(), principal, List.of(), notAfter, out());
-    printMessage(
-        String.format(
-            "issued a certificate for %s in cluster %s, valid until %s. Use it with --ca"
-                + " ca.crt --cert %s.crt --key %s.key, or set BINDERY_CA, BINDERY_CERT and"
-                + " BINDERY_KEY.",
-            principal, issued.cluster(), issued.notAfter(), name, name));
+    CertificateIssuer.issue(arguments.caDirectory(), principal, List.of(), validity, commandLine())
+        .ifPresent(
+            issued ->
+                printMessage(
+                    String.format(
+                        "issued a certificate for %s in cluster %s, valid until %s. Use it with --ca"
+                            + " ca.crt --cert %s.crt --key %s.key, or set BINDERY_CA, BINDERY_CERT and"
+                            + " BINDERY_KEY.",
+                        principal, issued.cluster(), issued.notAfter(), name, name)));
     return ExitCode.OK.number();
   }
 }

@@ -8,7 +8,6 @@ import bindery.tls.CertificatePrincipal;
 import bindery.tls.Role;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,14 +71,17 @@ final class CertNodeCommand extends BaseCommand {
       hosts.add(address);
     }
     hosts.addAll(LOOPBACK);
-    Instant notAfter = validity.notAfter();
-    CertificateIssuer.Issued issued =
-        CertificateIssuer.issue(
+    CertificateIssuer.issue(
             arguments.caDirectory(),
             new CertificatePrincipal(Role.NODE, name, Set.of()),
             List.copyOf(hosts),
-            notAfter,
-            out());
+            validity,
+            commandLine())
+        .ifPresent(issued -> printNextSteps(name, issued));
+    return ExitCode.OK.number();
+  }
+
+  private void printNextSteps(String name, CertificateIssuer.Issued issued) {
     PrintWriter err = err();
     err.printf(
 """
@@ -92,7 +94,6 @@ tls:
 """,
         name, issued.cluster(), issued.notAfter(), name, name);
     err.flush();
-    return ExitCode.OK.number();
   }
 
   private static boolean isHost(String text) {

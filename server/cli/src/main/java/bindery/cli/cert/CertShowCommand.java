@@ -1,10 +1,14 @@
 package bindery.cli.cert;
 
 import bindery.base.Plural;
+import bindery.cli.print.FormatArguments;
 import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.tls.CertificateSubject;
 import bindery.tls.PemFile;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -18,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -42,6 +47,8 @@ final class CertShowCommand extends BaseCommand {
       description = "Number of days for which each must remain valid. Default: ${DEFAULT-VALUE}.")
   private int withinDays;
 
+  @Mixin private FormatArguments output = new FormatArguments();
+
   @Override
   public Integer call() throws IOException {
     boolean allValid = true;
@@ -50,21 +57,72 @@ final class CertShowCommand extends BaseCommand {
       List<X509CRL> crls = pem.revocationLists();
       if (crls.isEmpty() || pem.hasCertificates()) {
         for (X509Certificate certificate : pem.certificates()) {
-          show(file, certificate);
-          allValid &=
-              isValid(
-                  file,
-                  certificate.getNotBefore().toInstant(),
-                  certificate.getNotAfter().toInstant());
+          allValid &= report(file, certificate);
         }
       }
       for (X509CRL crl : crls) {
-        show(file, crl);
-        allValid &= isValid(file, crl.getThisUpdate().toInstant(), nextUpdate(crl));
+        allValid &= report(file, crl);
       }
     }
     out().flush();
     return (allValid ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  /** Prints a certificate, and returns whether it is valid. */
+  private boolean report(Path file, X509Certificate certificate) {
+    boolean isValid =
+        isValid(
+            file, certificate.getNotBefore().toInstant(), certificate.getNotAfter().toInstant());
+    switch (output.format()) {
+      case table -> show(file, certificate);
+      case json -> out().println(json(file, certificate).put("valid", isValid));
+    }
+    return isValid;
+  }
+
+  /** Prints a CRL, and returns whether it is valid. */
+  private boolean report(Path file, X509CRL crl) {
+    boolean isValid = isValid(file, crl.getThisUpdate().toInstant(), nextUpdate(crl));
+    switch (output.format()) {
+      case table -> show(file, crl);
+      case json -> out().println(json(file, crl).put("valid", isValid));
+    }
+    return isValid;
+  }
+
+  private static ObjectNode json(Path file, X509Certificate certificate) {
+    CertificateSubject details = CertificateSubject.of(certificate);
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("file", file.toString()).put("kind", "certificate");
+    json.put("subject", certificate.getSubjectX500Principal().getName());
+    details.uris().forEach(json.putArray("uris")::add);
+    details.hosts().forEach(json.putArray("hosts")::add);
+    return json.put("number", certificate.getSerialNumber().toString(16))
+        .put("from", certificate.getNotBefore().toInstant().toString())
+        .put("until", CaDirectory.formatExpiry(certificate))
+        .put("signed_by", certificate.getIssuerX500Principal().getName());
+  }
+
+  private static ObjectNode json(Path file, X509CRL crl) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode();
+    json.put("file", file.toString()).put("kind", "crl");
+    ArrayNode revoked = json.putArray("revoked");
+    for (X509CRLEntry entry : entries(crl)) {
+      revoked
+          .addObject()
+          .put("number", entry.getSerialNumber().toString(16))
+          .put("on", entry.getRevocationDate().toInstant().toString());
+    }
+    return json.put("from", crl.getThisUpdate().toInstant().toString())
+        .put("until", crl.getNextUpdate() == null ? null : nextUpdate(crl).toString())
+        .put("signed_by", crl.getIssuerX500Principal().getName());
+  }
+
+  private static List<X509CRLEntry> entries(X509CRL crl) {
+    Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates(); // null if empty
+    List<X509CRLEntry> sorted = new ArrayList<>(entries == null ? Set.of() : entries);
+    sorted.sort(Comparator.comparing(X509CRLEntry::getRevocationDate));
+    return sorted;
   }
 
   private void show(Path file, X509Certificate certificate) {
@@ -93,16 +151,13 @@ final class CertShowCommand extends BaseCommand {
 
   private void show(Path file, X509CRL crl) {
     PrintWriter out = out();
-    Set<? extends X509CRLEntry> entries = crl.getRevokedCertificates(); // null if empty
-    List<X509CRLEntry> revoked = entries == null ? List.of() : List.copyOf(entries);
+    List<X509CRLEntry> revoked = entries(crl);
     out.printf("%s%n  revoked    %d certificates%n", file, revoked.size());
-    revoked.stream()
-        .sorted(Comparator.comparing(X509CRLEntry::getRevocationDate))
-        .forEach(
-            entry ->
-                out.printf(
-                    "  number     %s, on %s%n",
-                    entry.getSerialNumber().toString(16), entry.getRevocationDate().toInstant()));
+    for (X509CRLEntry entry : revoked) {
+      out.printf(
+          "  number     %s, on %s%n",
+          entry.getSerialNumber().toString(16), entry.getRevocationDate().toInstant());
+    }
     out.printf(
         """
           from       %s

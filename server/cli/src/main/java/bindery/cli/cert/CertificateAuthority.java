@@ -220,6 +220,12 @@ final class CertificateAuthority {
     return builder;
   }
 
+  /** Compares hosts and URIs in any order, and IP addresses in any notation. */
+  static boolean hasNames(X509Certificate certificate, CertificateNames names) {
+    return Set.copyOf(List.of(alternativeNames(CertificateNames.of(certificate)).getNames()))
+        .equals(Set.copyOf(List.of(alternativeNames(names).getNames())));
+  }
+
   private static GeneralNames alternativeNames(CertificateNames names) {
     List<GeneralName> all = new ArrayList<>();
     for (String host : names.hosts()) {

@@ -1,5 +1,7 @@
 package bindery.cli.cert;
 
+import bindery.tls.CertificateSubject;
+import java.security.cert.X509Certificate;
 import java.util.List;
 
 /**
@@ -13,6 +15,11 @@ record CertificateNames(String commonName, List<String> hosts, List<String> uris
   CertificateNames {
     hosts = List.copyOf(hosts);
     uris = List.copyOf(uris);
+  }
+
+  static CertificateNames of(X509Certificate certificate) {
+    CertificateSubject subject = CertificateSubject.of(certificate);
+    return new CertificateNames(subject.commonName(), subject.hosts(), subject.uris());
   }
 
   boolean isServer() {

@@ -17,6 +17,10 @@ final class ValidityArguments {
       description = "Validity of the certificate in days. Default: ${DEFAULT-VALUE}.")
   private int days = 365;
 
+  int days() {
+    return days;
+  }
+
   Instant notAfter() {
     return CertArguments.notAfter(days, spec.commandLine());
   }

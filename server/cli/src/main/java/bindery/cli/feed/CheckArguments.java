@@ -2,6 +2,7 @@ package bindery.cli.feed;
 
 import bindery.base.Plural;
 import bindery.base.Scheduler;
+import bindery.cli.print.FormatArguments;
 import bindery.command.ExitCode;
 import bindery.kea.check.FeederChecks;
 import bindery.kea.check.KeaChecker;
@@ -10,6 +11,9 @@ import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaRequirement;
 import bindery.model.VisibleText;
 import bindery.v1.Finding;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
@@ -35,8 +40,18 @@ final class CheckArguments {
               + " unless --kea-config or --control-socket is given. Checks the running server if its control socket can be opened.")
   private boolean isChecking;
 
+  @Mixin private FormatArguments output = new FormatArguments();
+
   boolean isChecking() {
     return isChecking;
+  }
+
+  /** Throws a usage error if {@code --output} was given without {@code --check}. */
+  void validate(CommandLine command) {
+    if (!isChecking && command.getParseResult().hasMatchedOption("--output")) {
+      throw new ParameterException(
+          command, "--output is valid only with --check (for a log in JSON, use --log-format)");
+    }
   }
 
   KeaConfigMonitor monitor(
@@ -80,7 +95,7 @@ final class CheckArguments {
   }
 
   /** Checks Kea once, prints the findings, and returns the exit code. */
-  static int run(
+  int run(
       CommandLine command,
       KeaConfigMonitor monitor,
       FeederChecks feeder,
@@ -89,19 +104,40 @@ final class CheckArguments {
     KeaConfigState state = monitor.poll();
     List<Finding> findings = KeaChecker.checkOnce(state, feeder, accepted);
     printOrigin(state, monitor.loadedMillis(), command.getErr());
+    long failed = findings.stream().filter(finding -> !KeaRequirement.isNote(finding)).count();
     PrintWriter out = command.getOut();
+    switch (output.format()) {
+      case table -> printText(findings, failed, !accepted.isEmpty(), out);
+      case json -> out.println(json(findings, failed == 0));
+    }
+    out.flush();
+    return (failed == 0 ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  private static void printText(
+      List<Finding> findings, long failed, boolean hasAccepted, PrintWriter out) {
     for (Finding finding : findings) {
       String[] sentences = finding.getMessage().split("\\. (?=[A-Z])", -1);
       String level = KeaRequirement.isNote(finding) ? "Note: " : "";
       out.println(level + KeaRequirement.labelOf(finding) + ": " + sentences[0]);
       Arrays.stream(sentences).skip(1).forEach(sentence -> out.println("    " + sentence));
     }
-    long failed = findings.stream().filter(finding -> !KeaRequirement.isNote(finding)).count();
     out.println(
         failed == 0
-            ? "Kea passes all checks" + (accepted.isEmpty() ? "" : " that are not accepted")
+            ? "Kea passes all checks" + (hasAccepted ? " that are not accepted" : "")
             : "Kea fails " + Plural.of(failed, "check") + "; to ignore one, add --accept NAME");
-    out.flush();
-    return (failed == 0 ? ExitCode.OK : ExitCode.UNHEALTHY).number();
+  }
+
+  private static ObjectNode json(List<Finding> findings, boolean hasPassed) {
+    ObjectNode json = JsonNodeFactory.instance.objectNode().put("passed", hasPassed);
+    ArrayNode array = json.putArray("findings");
+    for (Finding finding : findings) {
+      array
+          .addObject()
+          .put("name", KeaRequirement.labelOf(finding))
+          .put("note", KeaRequirement.isNote(finding))
+          .put("message", finding.getMessage());
+    }
+    return json;
   }
 }

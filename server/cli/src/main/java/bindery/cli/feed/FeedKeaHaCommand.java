@@ -152,6 +152,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
 
   @Override
   public Integer call() throws Exception {
+    check.validate(commandLine());
     if (check.isChecking()) {
       return runCheck();
     }
@@ -191,7 +192,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
             invocation.environment());
     HaCheckFactory.describeUnreadLeaseFile(monitor.poll(), invocation.environment())
         .ifPresent(text -> printMessage("Note: " + VisibleText.of(text)));
-    return CheckArguments.run(commandLine(), monitor, checks, accepted);
+    return check.run(commandLine(), monitor, checks, accepted);
   }
 
   // The other checks do not need these files, so an unusable one does not stop --check.

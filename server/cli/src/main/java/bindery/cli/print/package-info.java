@@ -1,4 +1,4 @@
-/** The output formats of {@code bindery query}. */
+/** The output formats of {@code bindery query}, and the option that selects table or JSON. */
 @NullMarked
 package bindery.cli.print;
 

@@ -3,6 +3,8 @@ package bindery.cli.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.cli.CommandRun;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -50,6 +52,23 @@ final class FeedCheckTest {
     assertThat(run.err()).contains("Checked the file " + config + ", not the running server");
     assertThat(feed("kea-csv other.csv --check").out())
         .contains("own.csv, but the feeder reads other.csv");
+  }
+
+  @Test
+  void check_json_printsOneObjectWithTheFindings() throws IOException {
+    CommandRun run = feed("kea-csv --check -o json");
+
+    assertThat(run.exit()).isEqualTo(3);
+    assertThat(run.lines()).hasSize(1);
+    JsonNode json = new ObjectMapper().readTree(run.out());
+    assertThat(json.path("passed").asBoolean(true)).isFalse();
+    assertThat(json.at("/findings/0/name").asText()).isEqualTo("store-extended-info");
+    assertThat(json.at("/findings/0/note").asBoolean(true)).isFalse();
+    assertThat(
+            feed("kea-ha --check -o json --accept store-extended-info,ha-hook,lease-commands")
+                .out())
+        .isEqualTo("{\"passed\":true,\"findings\":[]}\n");
+    assertThat(feed("kea-csv -o json").err()).contains("--output is valid only with --check");
   }
 
   @Test

@@ -1,9 +1,9 @@
-package bindery.cli.admin;
+package bindery.cli.print;
 
 import picocli.CommandLine.Option;
 
 /** Holds the {@code --output} option that selects table or JSON output. */
-final class FormatArguments {
+public final class FormatArguments {
   @Option(
       names = {"-o", "--output"},
       paramLabel = "table|json",
@@ -11,7 +11,7 @@ final class FormatArguments {
       description = "Output format. Default: ${DEFAULT-VALUE}.")
   private OutputFormat format = OutputFormat.table;
 
-  OutputFormat format() {
+  public OutputFormat format() {
     return format;
   }
 }
