@@ -1,50 +1,22 @@
 package bindery.node.config;
 
 import bindery.base.NameSuggester;
-import com.fasterxml.jackson.core.JsonLocation;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
-import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.StringJoiner;
-import org.jspecify.annotations.Nullable;
-import org.yaml.snakeyaml.error.Mark;
-import org.yaml.snakeyaml.error.MarkedYAMLException;
 
 /**
- * Parses a YAML configuration file into unvalidated strings by option key. Values are validated
+ * Maps the values of a {@link YamlFile} to unvalidated strings by option key. Values are validated
  * later, in the same way as flags and environment variables.
  */
 final class ConfigFileParser {
-  private static final long SIZE_MAX_BYTES = 1L << 20;
-
-  private static final YAMLMapper MAPPER =
-      YAMLMapper.builder(
-              YAMLFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build())
-          .build();
-
   private final Path file;
   private final ConfigProblems problems;
   private final Map<String, String> values = new LinkedHashMap<>();
   private final Map<String, Setting<?>> settings = new LinkedHashMap<>();
-  // Keys without a value, which Jackson reports as an empty string.
-  private final Set<String> blankKeys = new HashSet<>();
 
   private ConfigFileParser(Path file, List<Setting<?>> known, ConfigProblems problems) {
     this.file = file;
@@ -60,23 +32,14 @@ final class ConfigFileParser {
   }
 
   private void read() {
-    @Nullable JsonNode root;
+    JsonNode root;
     try {
-      if (Files.size(file) > SIZE_MAX_BYTES) {
-        problems.add(file + ": the file is larger than 1 MiB (expected a YAML configuration file)");
-        return;
-      }
-      String text = decode(Files.readAllBytes(file));
-      root = readDocument(text);
-      findBlankKeys(text);
-    } catch (JsonProcessingException e) {
-      problems.add(file + describe(e));
-      return;
-    } catch (IOException e) {
-      problems.add(file + ": cannot read the file: " + describeIoError(e));
+      root = YamlFile.read(file).root();
+    } catch (ConfigException e) {
+      e.problems().forEach(problems::add);
       return;
     }
-    if (root == null || root.isMissingNode() || root.isNull()) {
+    if (root.isNull()) {
       return;
     }
     if (!root.isObject()) {
@@ -86,101 +49,13 @@ final class ConfigFileParser {
     root.properties().forEach(entry -> readEntry(entry.getKey(), entry.getValue()));
   }
 
-  // Jackson reports the last good token and the parser's context. SnakeYAML knows the problem
-  // itself.
-  private static String describe(JsonProcessingException e) {
-    if (e.getCause() instanceof MarkedYAMLException yaml && yaml.getProblemMark() != null) {
-      String problem = String.valueOf(yaml.getProblem());
-      String location = ", " + position(yaml.getProblemMark()) + ": ";
-      if (problem.contains("(TAB)")) {
-        return location + "tab character found (expected YAML, which is indented with spaces)";
-      }
-      String context =
-          yaml.getContext() == null || yaml.getContextMark() == null
-              ? ""
-              : ", " + yaml.getContext() + " from " + position(yaml.getContextMark());
-      return location + firstLine(problem) + context + " (expected YAML)";
-    }
-    JsonLocation jsonLocation = e.getLocation();
-    String location =
-        jsonLocation == null
-            ? ""
-            : ", line " + jsonLocation.getLineNr() + " column " + jsonLocation.getColumnNr();
-    return location + ": " + firstLine(e.getOriginalMessage()) + " (expected YAML)";
-  }
-
-  private static String position(Mark mark) {
-    return "line " + (mark.getLine() + 1) + " column " + (mark.getColumn() + 1);
-  }
-
-  /** Decodes UTF-8, or UTF-16 with a byte order mark (YAML 1.2, section 5.2). */
-  private static String decode(byte[] bytes) throws CharacterCodingException {
-    boolean hasByteOrderMark = bytes.length > 1 && (bytes[0] & bytes[1] & 0xfe) == 0xfe;
-    return (hasByteOrderMark ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8)
-        .newDecoder()
-        .decode(ByteBuffer.wrap(bytes))
-        .toString();
-  }
-
-  /** Parses the file's only document; returns null if there is none. */
-  private @Nullable JsonNode readDocument(String text) throws IOException {
-    try (JsonParser parser = MAPPER.createParser(text)) {
-      JsonNode first = MAPPER.readTree(parser);
-      if (parser.nextToken() != null) {
-        problems.add(
-            file
-                + ", line "
-                + parser.currentTokenLocation().getLineNr()
-                + ": a second YAML document starts here (expected only one); remove the --- line"
-                + " above it");
-      }
-      return first;
-    }
-  }
-
-  private void findBlankKeys(String text) throws IOException {
-    int[] characters = text.codePoints().toArray();
-    try (JsonParser parser = MAPPER.createParser(text)) {
-      for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-        if (token == JsonToken.VALUE_STRING && parser.getText().isEmpty()) {
-          long offset = parser.currentTokenLocation().getCharOffset();
-          boolean isQuoted =
-              offset < characters.length && "\"'".indexOf(characters[Math.toIntExact(offset)]) >= 0;
-          String path = parser.getParsingContext().pathAsPointer().toString();
-          if (!isQuoted && !path.isEmpty()) {
-            blankKeys.add(path.substring(1).replace('/', '.'));
-          }
-        }
-      }
-    }
-  }
-
-  private boolean isBlank(String key, JsonNode value) {
-    return value.isNull() || blankKeys.contains(key);
-  }
-
-  private String describeIoError(IOException e) {
-    if (Files.isDirectory(file)) {
-      return "it is a directory";
-    }
-    if (e instanceof NoSuchFileException) {
-      return "no such file";
-    }
-    if (e instanceof AccessDeniedException) {
-      return "permission denied";
-    }
-    return e instanceof CharacterCodingException
-        ? "it is not valid UTF-8"
-        : String.valueOf(e.getMessage());
-  }
-
   private void readEntry(String key, JsonNode value) {
     Setting<?> setting = settings.get(key);
     if (setting != null) {
       readValue(setting, value);
     } else if (isSection(key)) {
       // A section with all of its lines commented out is blank, not an object.
-      if (!value.isObject() && !isBlank(key, value)) {
+      if (!value.isObject() && !value.isNull()) {
         problems.add(
             "%s: %s: %s (expected a section that contains options such as %s)"
                 .formatted(file, key, value, firstOptionIn(key)));
@@ -221,16 +96,16 @@ final class ConfigFileParser {
           file + ": " + key + ": " + value + " (expected " + setting.type().expected() + ")");
       return;
     }
-    if (isBlank(key, value)) {
+    if (value.isNull()) {
       return;
     }
     StringJoiner joined = new StringJoiner(",");
     if (setting.type().shape() == SettingType.Shape.OBJECTS && value.isArray()) {
       joined.add(value.toString()); // as JSON
     } else if (value.isObject()) {
-      value.properties().forEach(e -> joined.add(e.getKey() + "=" + e.getValue().asText()));
+      value.properties().forEach(e -> joined.add(e.getKey() + "=" + e.getValue().asText("")));
     } else if (value.isArray()) {
-      value.forEach(element -> joined.add(element.asText()));
+      value.forEach(element -> joined.add(element.asText("")));
     } else {
       joined.add(value.asText());
     }
@@ -238,10 +113,5 @@ final class ConfigFileParser {
     if (value.isValueNode() || !value.isEmpty()) {
       values.put(key, joined.toString());
     }
-  }
-
-  private static String firstLine(String text) {
-    int end = text.indexOf('\n');
-    return end < 0 ? text : text.substring(0, end);
   }
 }
