@@ -10,10 +10,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 
 /**
  * Reads a whole file or pipe in bounded memory, and describes why that has failed. Use it for every
- * file whose name comes from a user, who may name a large file by mistake.
+ * file whose name comes from a user, who may name a large file by mistake. List each limit in
+ * docs/reference/limits.md.
  */
 public final class InputFiles {
   /** Thrown for a file that exceeds its limit. The message names the file and the limit. */
@@ -32,7 +34,7 @@ public final class InputFiles {
    */
   public static byte[] read(Path file, int bytesMax) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new FileSystemException(file.toString(), null, "it is a directory");
+      throw new FileSystemException(file.toString(), null, "is a directory");
     }
     // The size of a pipe or a device is unknown until it has been read.
     try (InputStream in = Files.newInputStream(file)) {
@@ -47,6 +49,27 @@ public final class InputFiles {
   /** Like {@link #read}, and throws {@link CharacterCodingException} for malformed text. */
   public static String readText(Path file, int bytesMax, Charset charset) throws IOException {
     return charset.newDecoder().decode(ByteBuffer.wrap(read(file, bytesMax))).toString();
+  }
+
+  /**
+   * Refuses what cannot be read twice or at an offset. A missing file passes.
+   *
+   * @param expected what the file should be, such as "a lease file"
+   */
+  public static void requireRegular(Path file, String expected) throws IOException {
+    BasicFileAttributes attributes;
+    try {
+      attributes = Files.readAttributes(file, BasicFileAttributes.class);
+    } catch (NoSuchFileException e) {
+      return; // the caller decides what a missing file means
+    }
+    if (attributes.isDirectory()) {
+      throw new IOException(file + ": is a directory (expected " + expected + ")");
+    }
+    if (!attributes.isRegularFile()) {
+      throw new IOException(
+          "%s: is a pipe or a device (expected %s); use a regular file".formatted(file, expected));
+    }
   }
 
   /** Returns why a file could not be read, without its name, such as "permission denied". */

@@ -1,5 +1,6 @@
 package bindery.argument;
 
+import bindery.base.InputFiles;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.model.Bytes;
@@ -22,6 +23,7 @@ import java.util.UUID;
  */
 public final class RequestorDuid {
   private static final short TYPE_UUID = 4;
+  private static final int FILE_BYTES_MAX = 4 << 10;
 
   private RequestorDuid() {}
 
@@ -34,7 +36,10 @@ public final class RequestorDuid {
   public static Duid loadOrCreate(Path directory, PrintWriter err) throws CommandException {
     Path file = directory.resolve("requestor-duid");
     try {
-      return Duid.parse(Files.readString(file, StandardCharsets.ISO_8859_1).strip());
+      return Duid.parse(
+          InputFiles.readText(file, FILE_BYTES_MAX, StandardCharsets.ISO_8859_1).strip());
+    } catch (InputFiles.TooLargeException e) {
+      throw new CommandException(ExitCode.ERROR, e.getMessage() + "; correct or remove it", e);
     } catch (IllegalArgumentException e) {
       throw new CommandException(
           ExitCode.ERROR, file + ": " + e.getMessage() + "; correct or remove it", e);

@@ -59,6 +59,7 @@ public final class CommandRunner {
           EscapingWriter.install(root);
           return delegate.execute(parsed);
         });
+    root.setExpandAtFiles(false); // a value may begin with @, as a time or a host name does
     root.setCaseInsensitiveEnumValuesAllowed(true);
     root.setParameterExceptionHandler(CommandErrorHandler::handleUsageError);
     root.setExecutionExceptionHandler(

@@ -1,7 +1,9 @@
 package bindery.http;
 
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.timeout.WriteTimeoutHandler;
@@ -27,12 +29,27 @@ public final class PageServer implements AutoCloseable {
   public static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
 
   private static final int WRITE_TIMEOUT_SECONDS = 30;
-  private static final int LINE_BYTES_MAX = 4_096;
-  private static final int HEADER_BYTES_MAX = 8_192;
-  private static final int BODY_BYTES_MAX = 1_024;
+  static final int LINE_BYTES_MAX = 4_096;
+  static final int HEADER_BYTES_MAX = 8_192;
+  static final int BODY_BYTES_MAX = 1_024;
 
   private final HttpListener listener;
   private final PageWorkers workers;
+
+  /** States the limit in the response to a large body. Netty's own response is empty. */
+  private static final class RequestAggregator extends HttpObjectAggregator {
+    private final AtomicLong unsentBytes;
+
+    RequestAggregator(AtomicLong unsentBytes) {
+      super(BODY_BYTES_MAX, true);
+      this.unsentBytes = unsentBytes;
+    }
+
+    @Override
+    protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
+      new PageWriter(context.channel(), unsentBytes).send(PageResponse.BODY_TOO_LARGE);
+    }
+  }
 
   private PageServer(HttpListener listener, PageWorkers workers) {
     this.listener = listener;
@@ -58,7 +75,7 @@ public final class PageServer implements AutoCloseable {
           pipeline
               .addLast(new WriteTimeoutHandler(WRITE_TIMEOUT_SECONDS))
               .addLast(new HttpServerCodec(decoderConfig()))
-              .addLast(new HttpObjectAggregator(BODY_BYTES_MAX, true))
+              .addLast(new RequestAggregator(unsentBytes))
               .addLast(new PageRequestHandler(hostCheck, workers, requestTimeout, unsentBytes));
         };
     try {

@@ -1,11 +1,10 @@
 package bindery.tls;
 
+import bindery.base.InputFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
@@ -31,6 +30,8 @@ public final class PemFile {
   private static final Pattern BLOCK =
       Pattern.compile("-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \\1-----");
   private static final Pattern CRL_BEGIN = Pattern.compile("-----BEGIN [A-Z0-9 ]*CRL-----");
+  // Of a legacy key (RFC 1421). BLOCK does not match a block with headers.
+  private static final String ENCRYPTED_HEADER = "Proc-Type: 4,ENCRYPTED";
   private static final List<String> ALGORITHMS = List.of("EC", "RSA", "EdDSA");
 
   private final Path file;
@@ -44,20 +45,13 @@ public final class PemFile {
   /** Reads the file without parsing it. */
   public static PemFile read(Path file) throws IOException {
     try {
-      if (Files.isDirectory(file)) {
-        throw new IOException(file + ": is a directory (expected a PEM file)");
-      }
-      if (Files.size(file) > BYTES_MAX) {
-        throw new IOException(
-            file + ": is larger than " + BYTES_MAX + " bytes (expected a PEM file)");
-      }
       // ISO 8859-1 maps every byte, so binary content causes no decoding error.
-      return new PemFile(file, Files.readString(file, StandardCharsets.ISO_8859_1));
-    } catch (NoSuchFileException e) {
-      throw new IOException(file + ": no such file (expected a PEM file)", e);
+      return new PemFile(file, InputFiles.readText(file, BYTES_MAX, StandardCharsets.ISO_8859_1));
     } catch (AccessDeniedException e) {
       throw new IOException(
           file + ": permission denied (expected a PEM file that this user can read)", e);
+    } catch (IOException e) {
+      throw new IOException(file + ": " + InputFiles.describe(e) + " (expected a PEM file)", e);
     }
   }
 
@@ -129,9 +123,6 @@ public final class PemFile {
         }
         case "ENCRYPTED PRIVATE KEY" -> throw encryptedKeyError();
         case "RSA PRIVATE KEY", "EC PRIVATE KEY" -> {
-          if (block.group(2).contains("ENCRYPTED")) {
-            throw encryptedKeyError();
-          }
           throw new IOException(
               String.format(
                   "%s: the key has the legacy format \"%s\" (expected PKCS #8; convert it"
@@ -142,6 +133,9 @@ public final class PemFile {
           // A certificate, or parameters of the key.
         }
       }
+    }
+    if (text.contains(ENCRYPTED_HEADER)) {
+      throw encryptedKeyError();
     }
     throw new IOException(
         file

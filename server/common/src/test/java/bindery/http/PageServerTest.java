@@ -228,4 +228,14 @@ final class PageServerTest {
       Awaitility.await().atMost(TIMEOUT).until(() -> running.get() == 0);
     }
   }
+
+  @Test
+  void oversizedRequest_isRefusedWithTheLimits() throws IOException {
+    try (PageServer server = start(request -> PageResponse.NOT_FOUND);
+        Socket longLine = sendGet(server, "/" + "a".repeat(4_096));
+        Socket longBody = sendGet(server, "/ HTTP/1.1\r\nContent-Length: 1025\r\nRest:")) {
+      assertThat(readResponse(longLine)).startsWith("HTTP/1.1 400").contains("4 KiB", "8 KiB");
+      assertThat(readResponse(longBody)).startsWith("HTTP/1.1 413").contains("1 KiB");
+    }
+  }
 }

@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "Keys (times are Unix seconds; lifetimes are seconds, 4294967295 is infinite):",
+      "Keys (times are Unix seconds; lifetimes are seconds, 4294967295 is infinite;",
+      "a key with the value null counts as absent):",
       "  op             put: lease granted or renewed; end: lease ended; seen: the client",
       "                 sent a message, but its leases did not change",
       "  client         DUID in hexadecimal; optional for an end with reason declined",

@@ -10,8 +10,8 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Reads typed values from a JSON object. Every error is an {@link IllegalArgumentException} that
- * names the key, its value and what was expected.
+ * Reads typed values from a JSON object. A null counts as absent. Every error is an {@link
+ * IllegalArgumentException} that names the key, its value and what was expected.
  */
 final class JsonFields {
   private final ObjectNode object;
@@ -43,12 +43,12 @@ final class JsonFields {
   }
 
   boolean has(String key) {
-    return object.has(key);
+    return object.hasNonNull(key);
   }
 
   <T> Optional<T> find(String key, Function<String, T> parse) {
     JsonNode node = object.get(key);
-    if (node == null) {
+    if (node == null || node.isNull()) {
       return Optional.empty();
     }
     if (!node.isTextual()) {
@@ -68,7 +68,7 @@ final class JsonFields {
 
   OptionalLong findNumber(String key, long min, long max) {
     JsonNode node = object.get(key);
-    if (node == null) {
+    if (node == null || node.isNull()) {
       return OptionalLong.empty();
     }
     // Many languages write a whole number as 3600.0.
@@ -90,7 +90,7 @@ final class JsonFields {
   /** Returns the elements of an array, or none if the key is missing. */
   Iterable<JsonNode> list(String key) {
     JsonNode node = object.get(key);
-    if (node == null) {
+    if (node == null || node.isNull()) {
       return List.of();
     }
     if (!node.isArray()) {

@@ -217,4 +217,17 @@ final class JsonUpdateTest {
                         + "'valid':9}"))
         .hasMessageContaining("preferred is missing");
   }
+
+  @Test
+  void parse_null_countsAsAbsent() {
+    String seen = "{'op':'seen','client':'000300010200','cltt':1764000000,'address':'2001:db8::1'";
+    String relay = seen + ",'relays':[{'link':'::','peer':'::'";
+
+    assertThat(parse(seen + ",'prefix':null,'iaid':null,'relays':null,'hostname':null}"))
+        .isEqualTo(parse(seen + "}"));
+    assertThat(parse(relay + ",'hop':null,'options':null}]}")).isEqualTo(parse(relay + "}]}"));
+    assertThatThrownBy(() -> parse(seen.replace("1764000000", "null") + "}"))
+        .hasMessageContaining("cltt is missing");
+    assertThatThrownBy(() -> parse(seen + ",'host':null}")).hasMessageContaining("unknown key");
+  }
 }

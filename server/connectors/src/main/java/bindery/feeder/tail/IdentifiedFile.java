@@ -1,5 +1,6 @@
 package bindery.feeder.tail;
 
+import bindery.base.InputFiles;
 import bindery.feeder.FileIdentity;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,9 +18,11 @@ public record IdentifiedFile(FileChannel channel, FileIdentity identity) impleme
    * Opens the file for reading.
    *
    * @throws NoSuchFileException if it does not exist
-   * @throws IOException if it cannot be opened, or was renamed during every attempt
+   * @throws IOException if it is no regular file, cannot be opened, or was renamed during every
+   *     attempt
    */
   public static IdentifiedFile open(Path path) throws IOException {
+    InputFiles.requireRegular(path, "a lease file");
     for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
       Optional<FileIdentity> before = FileIdentity.find(path);
       if (before.isEmpty()) {

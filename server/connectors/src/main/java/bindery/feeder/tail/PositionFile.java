@@ -1,8 +1,8 @@
 package bindery.feeder.tail;
 
 import bindery.base.DurableFiles;
+import bindery.base.InputFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,15 +66,13 @@ public final class PositionFile {
   }
 
   private static String readText(Path file) throws IOException, UnusablePositionException {
-    if (Files.size(file) > BYTES_MAX) {
-      throw new UnusablePositionException(
-          "not a position file (expected at most " + BYTES_MAX + " bytes)");
-    }
+    // Also keeps a device such as /dev/null from being renamed.
+    InputFiles.requireRegular(file, "a position file");
     try {
-      return StandardCharsets.UTF_8
-          .newDecoder()
-          .decode(ByteBuffer.wrap(Files.readAllBytes(file)))
-          .toString();
+      return InputFiles.readText(file, BYTES_MAX, StandardCharsets.UTF_8);
+    } catch (InputFiles.TooLargeException e) {
+      throw new UnusablePositionException(
+          "not a position file (expected at most " + BYTES_MAX + " bytes)", e);
     } catch (CharacterCodingException e) {
       throw new UnusablePositionException("not a position file (expected UTF-8)", e);
     }

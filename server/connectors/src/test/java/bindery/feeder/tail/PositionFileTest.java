@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PositionFileTest {
@@ -121,5 +122,15 @@ final class PositionFileTest {
     Files.write(file, new byte[100_000]);
 
     assertThatThrownBy(positionFile::load).hasMessageContaining("expected at most 65536 bytes");
+  }
+
+  @Test
+  @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void load_pipeOrDevice_isRefusedAndKeepsItsName() throws Exception {
+    assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
+
+    assertThatThrownBy(positionFile::load).hasMessageContaining("regular file");
+    assertThat(PositionFile.leaseFileOf(file)).isEmpty();
+    assertThat(file).exists();
   }
 }

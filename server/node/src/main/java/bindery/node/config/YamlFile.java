@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -218,7 +219,10 @@ public final class YamlFile {
   }
 
   private ConfigException readError(IOException e) {
-    return error(": cannot read the file: " + InputFiles.describe(e));
+    return error(
+        ": cannot read the file: "
+            + (Files.isDirectory(file) ? "it " : "")
+            + InputFiles.describe(e));
   }
 
   private ConfigException error(Mark mark, String problem) {

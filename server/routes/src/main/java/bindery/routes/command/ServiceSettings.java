@@ -1,8 +1,8 @@
 package bindery.routes.command;
 
+import bindery.base.InputFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -23,13 +23,15 @@ import java.util.regex.Pattern;
 record ServiceSettings(Map<String, String> variables, List<String> ignoredLines) {
   static final Path FILE = Path.of("/etc/default/bindery-routes");
 
+  private static final int BYTES_MAX = 1 << 20;
   private static final Pattern ASSIGNMENT = Pattern.compile("([A-Za-z_]\\w*)\\s*=\\s*(.*)");
   private static final Pattern QUOTED = Pattern.compile("([\"'])(.*)\\1");
 
   /** Returns the settings in a file; empty if it does not exist. */
   static Optional<ServiceSettings> read(Path file) throws IOException {
     try {
-      return Optional.of(parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8)));
+      return Optional.of(
+          parse(new String(InputFiles.read(file, BYTES_MAX), StandardCharsets.UTF_8)));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }

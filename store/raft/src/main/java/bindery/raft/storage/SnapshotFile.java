@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -116,7 +117,10 @@ public final class SnapshotFile {
           continue;
         }
         Path to = target.resolve(entry.getName()).normalize();
-        if (!to.startsWith(target) || ++files > FILES_MAX || Files.exists(to)) {
+        if (++files > FILES_MAX) {
+          throw damaged(file, "it contains more than " + FILES_MAX + " files");
+        }
+        if (!to.startsWith(target) || Files.exists(to)) {
           throw damaged(file, "it contains the unexpected entry " + entry.getName());
         }
         DurableFiles.createDirectories(Objects.requireNonNull(to.getParent()));
@@ -139,6 +143,14 @@ public final class SnapshotFile {
     MessageDigest digest = Sha256.newDigest();
     try (FileChannel channel = FileChannel.open(file)) {
       long hashedBytes = channel.size() - Sha256TrailerOutput.TRAILER_BYTES;
+      ByteBuffer trailer = ByteBuffer.allocate(Sha256TrailerOutput.TRAILER_BYTES);
+      while (hashedBytes >= 0
+          && trailer.hasRemaining()
+          && channel.read(trailer, hashedBytes + trailer.position()) > 0) {}
+      String expected = new String(trailer.array(), StandardCharsets.US_ASCII);
+      if (!expected.chars().allMatch(HexFormat::isHexDigit)) {
+        return false; // without reading a large file of another kind
+      }
       ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
       long position = 0;
       while (position < hashedBytes) {
@@ -150,12 +162,7 @@ public final class SnapshotFile {
         digest.update(buffer.flip());
         position += read;
       }
-      ByteBuffer trailer = ByteBuffer.allocate(Sha256TrailerOutput.TRAILER_BYTES);
-      while (hashedBytes >= 0
-          && trailer.hasRemaining()
-          && channel.read(trailer, position + trailer.position()) > 0) {}
-      return new String(trailer.array(), StandardCharsets.US_ASCII)
-          .equals(Sha256TrailerOutput.hex(digest));
+      return expected.equals(Sha256TrailerOutput.hex(digest));
     }
   }
 

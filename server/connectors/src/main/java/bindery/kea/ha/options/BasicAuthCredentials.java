@@ -1,11 +1,8 @@
 package bindery.kea.ha.options;
 
+import bindery.base.InputFiles;
 import java.io.IOException;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
 
@@ -17,6 +14,8 @@ import java.util.Base64;
  * @param password without surrounding whitespace
  */
 public record BasicAuthCredentials(String user, String password) {
+  private static final int FILE_BYTES_MAX = 4 << 10;
+
   public BasicAuthCredentials {
     if (user.isEmpty() || user.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
@@ -24,25 +23,19 @@ public record BasicAuthCredentials(String user, String password) {
     }
   }
 
-  /** Reads the password; throws, naming the file, if it is unreadable or empty. */
+  /** Reads the password; throws, naming the file, if it is unreadable, too large or empty. */
   public static BasicAuthCredentials read(String user, Path passwordFile) throws IOException {
     String expected = " (expected a file that contains the password of user " + user + ")";
+    String password;
     try {
-      if (Files.isDirectory(passwordFile)) {
-        throw new IOException(passwordFile + ": is a directory" + expected);
-      }
-      String password = Files.readString(passwordFile).strip();
-      if (password.isEmpty()) {
-        throw new IOException(passwordFile + ": the file is empty" + expected);
-      }
-      return new BasicAuthCredentials(user, password);
-    } catch (NoSuchFileException e) {
-      throw new IOException(passwordFile + ": no such file" + expected, e);
-    } catch (AccessDeniedException e) {
-      throw new IOException(passwordFile + ": permission denied" + expected, e);
-    } catch (CharacterCodingException e) {
-      throw new IOException(passwordFile + ": not UTF-8" + expected, e);
+      password = InputFiles.readText(passwordFile, FILE_BYTES_MAX, StandardCharsets.UTF_8).strip();
+    } catch (IOException e) {
+      throw new IOException(passwordFile + ": " + InputFiles.describe(e) + expected, e);
     }
+    if (password.isEmpty()) {
+      throw new IOException(passwordFile + ": the file is empty" + expected);
+    }
+    return new BasicAuthCredentials(user, password);
   }
 
   public String header() {

@@ -1,6 +1,7 @@
 package bindery.kea.ha.reconcile;
 
 import bindery.base.DurableFiles;
+import bindery.base.InputFiles;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
@@ -9,7 +10,6 @@ import bindery.v1.LeaseUpdate;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -51,15 +51,20 @@ public final class RecentGrants {
   private final Object fileLock = new Object();
 
   // In the order of their arrival.
-  @GuardedBy("this") private final Map<LeaseKey, Grant> grants = new LinkedHashMap<>();
+  @GuardedBy("this")
+  private final Map<LeaseKey, Grant> grants = new LinkedHashMap<>();
 
-  @GuardedBy("this") private final Deque<Grant> ofLastSecond = new ArrayDeque<>();
+  @GuardedBy("this")
+  private final Deque<Grant> ofLastSecond = new ArrayDeque<>();
 
-  @GuardedBy("this") private long endedCltt;
+  @GuardedBy("this")
+  private long endedCltt;
 
-  @GuardedBy("fileLock") private List<Grant> saved;
+  @GuardedBy("fileLock")
+  private List<Grant> saved;
 
-  @GuardedBy("fileLock") private boolean hasFailed;
+  @GuardedBy("fileLock")
+  private boolean hasFailed;
 
   /**
    * Describes one grant or renewal.
@@ -96,10 +101,10 @@ public final class RecentGrants {
 
   private static List<Grant> load(Path file) {
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw new IOException("the file is larger than " + FILE_BYTES_MAX + " bytes");
-      }
-      return Files.readAllLines(file, StandardCharsets.UTF_8).stream().map(Grant::parse).toList();
+      return InputFiles.readText(file, FILE_BYTES_MAX, StandardCharsets.UTF_8)
+          .lines()
+          .map(Grant::parse)
+          .toList();
     } catch (NoSuchFileException e) {
       return List.of();
     } catch (IOException | IllegalArgumentException e) {
@@ -127,7 +132,8 @@ public final class RecentGrants {
     }
   }
 
-  @GuardedBy("this") private void add(Grant grant) {
+  @GuardedBy("this")
+  private void add(Grant grant) {
     if (!ofLastSecond.isEmpty() && ofLastSecond.element().cltt() != grant.cltt()) {
       ofLastSecond.clear();
     } else if (ofLastSecond.size() == GRANTS_PER_SECOND) {
