@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.FreePorts;
 import bindery.admin.health.FakeReadiness;
 import bindery.base.LocalUsers;
+import bindery.cli.CommandRun;
 import bindery.cli.Commands;
 import bindery.command.Invocation;
 import bindery.log.v1.Alive;
@@ -205,6 +206,23 @@ final class AdminServiceTest {
     assertThat(status().getSettingsMap())
         .containsEntry("retain-history", "2h")
         .containsEntry("retain-ended", "24h");
+  }
+
+  @Test
+  void settingsSet_repeated_changesNothing() {
+    String address = "--server=127.0.0.1:" + server.getPort();
+    // retain-history already shows 24h, but follows retain-ended until it is set.
+    String[] command = {"settings", "set", "--retain-history=24h", address};
+    assertThat(CommandRun.of(command).err()).startsWith("settings changed");
+
+    CommandRun again = CommandRun.of(command);
+
+    assertThat(again.exit()).isZero();
+    assertThat(again.err()).contains("nothing has changed");
+    assertThat(
+            CommandRun.of("settings", "set", "--retain-history=1d", "--sweep-limit=5%", address)
+                .err())
+        .startsWith("settings changed");
   }
 
   @Test

@@ -39,6 +39,11 @@ public final class ApiException extends Exception {
     return kind;
   }
 
+  /** Returns whether the request itself was refused, and not its caller or its time. */
+  public boolean isInvalidRequest() {
+    return Status.fromThrowable(this).getCode() == Status.Code.INVALID_ARGUMENT;
+  }
+
   /** Returns whether the certificate or the local user was refused. A later call may succeed. */
   public boolean isUnauthenticated() {
     return Status.fromThrowable(this).getCode() == Status.Code.UNAUTHENTICATED;

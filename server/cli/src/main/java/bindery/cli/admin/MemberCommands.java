@@ -14,6 +14,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.v1.ChangeMembersRequest;
 import bindery.v1.MemberAddress;
+import bindery.v1.MemberStatus;
 import bindery.v1.ReplaceMember;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,11 @@ public abstract sealed class MemberCommands extends BaseCommand {
   void confirm(ServerList servers, Duration timeout)
       throws ApiException, CommandException, InterruptedException {}
 
+  /** Returns whether this member shows that the change has been made before. */
+  boolean isResultOfChange(MemberStatus member) {
+    return false;
+  }
+
   /** Lets a subclass record the cluster's state before the change. */
   void beforeChange(AdminClient admin) throws InterruptedException {}
 
@@ -54,12 +60,39 @@ public abstract sealed class MemberCommands extends BaseCommand {
       confirm(servers, api.timeout());
       AdminClient admin = new AdminClient(servers, api.timeout());
       beforeChange(admin);
-      var unused = admin.changeMembers(request());
-      printMessage(successMessage(admin));
+      printMessage(change(admin));
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery member list");
     }
     return ExitCode.OK.number();
+  }
+
+  // The leader refuses a repeated change. The members are read only then, so that a cluster without
+  // a leader and a caller without permission still get their errors.
+  private String change(AdminClient admin) throws ApiException, InterruptedException {
+    try {
+      var unused = admin.changeMembers(request());
+      return successMessage(admin);
+    } catch (ApiException e) {
+      if (!e.isInvalidRequest()) {
+        throw e;
+      }
+      return admin.status().getMembersList().stream()
+          .filter(this::isResultOfChange)
+          .findFirst()
+          .map(MemberCommands::describeUnchanged)
+          .orElseThrow(() -> e);
+    }
+  }
+
+  private static String describeUnchanged(MemberStatus member) {
+    String text =
+        "%s is already a %s; nothing has changed"
+            .formatted(member.getName(), member.getLearner() ? "learner" : "voter");
+    return member.getReachable()
+        ? text
+        : "%s%nWarning: %s is unreachable; if it has lost its data, use bindery member replace"
+            .formatted(text, member.getName());
   }
 
   private static MemberAddress address(Name name, RaftEndpoint address) {
@@ -92,6 +125,11 @@ public abstract sealed class MemberCommands extends BaseCommand {
     }
 
     @Override
+    boolean isResultOfChange(MemberStatus member) {
+      return member.getName().equals(name.text()) && member.getRaftAddress().equals(address.text());
+    }
+
+    @Override
     String successMessage() {
       return name.text()
           + " is now a learner; to make it a voter, run: bindery member promote "
@@ -111,6 +149,11 @@ public abstract sealed class MemberCommands extends BaseCommand {
     @Override
     ChangeMembersRequest request() {
       return ChangeMembersRequest.newBuilder().setPromote(name.text()).build();
+    }
+
+    @Override
+    boolean isResultOfChange(MemberStatus member) {
+      return member.getName().equals(name.text()) && !member.getLearner();
     }
 
     @Override

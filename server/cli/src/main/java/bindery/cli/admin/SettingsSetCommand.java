@@ -13,6 +13,7 @@ import bindery.command.Invocation;
 import bindery.model.Quantity;
 import bindery.node.config.NodeSettings;
 import bindery.v1.SetSettingsRequest;
+import bindery.v1.SetSettingsResponse;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import org.jspecify.annotations.Nullable;
@@ -75,8 +76,11 @@ public final class SettingsSetCommand extends BaseCommand {
     try (ServerList servers = api.servers()) {
       new PromptContext(confirmation, servers, api.timeout(), err())
           .promptIfRequired(context -> new RetentionPrompt(context).confirm(request));
-      long revision = new AdminClient(servers, api.timeout()).setSettings(request).getRevision();
-      printMessage("settings changed at revision " + revision);
+      SetSettingsResponse response = new AdminClient(servers, api.timeout()).setSettings(request);
+      printMessage(
+          response.getUnchanged()
+              ? "the cluster already has these settings; nothing has changed"
+              : "settings changed at revision " + response.getRevision());
     } catch (ApiException e) {
       throw ApiErrors.ofChange(e, "bindery status");
     }

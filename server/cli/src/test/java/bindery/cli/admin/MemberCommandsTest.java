@@ -15,6 +15,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class MemberCommandsTest {
   private final StubApiNode node;
@@ -94,6 +96,43 @@ final class MemberCommandsTest {
 
     assertThat(run.exit()).isEqualTo(5);
     assertThat(run.err()).contains("n1 leads");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "add n4 10.0.0.4:5471, 0, n4 is already a learner",
+    "add n1 10.0.0.1:5471, 0, n1 is already a voter",
+    "promote n1, 0, n1 is already a voter",
+    "add n2 10.0.0.2:5471, 0, 'n2 is unreachable; if it has lost its data, use bindery member replace'",
+    "add n4 10.0.0.5:5471, 5, the reason",
+    "add n5 10.0.0.4:5471, 5, the reason",
+    "promote n4, 5, the reason",
+    "promote n5, 5, the reason"
+  })
+  void addAndPromote_repeated_succeedOnlyWithTheSameArguments(
+      String change, int exit, String text) {
+    node.setStatus(
+        StatusResponse.newBuilder()
+            .addMembers(member(1).setReachable(true))
+            .addMembers(member(2))
+            .addMembers(member(4).setReachable(true).setLearner(true))
+            .build());
+    String[] arguments = ("member " + change).split(" ", -1);
+    node.refuseWith(Status.INVALID_ARGUMENT.withDescription("the reason"));
+
+    CommandRun run = run(arguments);
+
+    assertThat(run.exit()).isEqualTo(exit);
+    assertThat(run.err()).contains(text);
+    assertThat(run.err().contains("nothing has changed")).isEqualTo(exit == 0);
+    node.refuseWith(Status.FAILED_PRECONDITION.withDescription("no leader"));
+    assertThat(run(arguments).exit()).isEqualTo(5);
+  }
+
+  private static MemberStatus.Builder member(int number) {
+    return MemberStatus.newBuilder()
+        .setName("n" + number)
+        .setRaftAddress("10.0.0." + number + ":5471");
   }
 
   @Test
