@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerList implements AutoCloseable {
   /**
-   * How long one server may take to accept a connection before the next is tried. The DNS lookup
-   * has its own limit.
+   * How long one server may take to accept a connection before the next is tried. A list of one
+   * server waits for the call's whole deadline instead. The DNS lookup has its own limit.
    */
   public static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -80,15 +80,20 @@ public final class ServerList implements AutoCloseable {
   private final Duration lookupTimeout;
   private final List<NameResolverExecutor> lookups; // one for each address
 
-  @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
+  @GuardedBy("this")
+  private final @Nullable ManagedChannel[] channels;
 
-  @GuardedBy("this") private @Nullable EventLoopGroup loops;
+  @GuardedBy("this")
+  private @Nullable EventLoopGroup loops;
 
-  @GuardedBy("this") private final @Nullable ClientTls tls;
+  @GuardedBy("this")
+  private final @Nullable ClientTls tls;
 
-  @GuardedBy("this") private int current;
+  @GuardedBy("this")
+  private int current;
 
-  @GuardedBy("this") private boolean closed;
+  @GuardedBy("this")
+  private boolean closed;
 
   public ServerList(List<HostPort> addresses) {
     this(addresses, null);
@@ -250,7 +255,8 @@ public final class ServerList implements AutoCloseable {
   }
 
   // Running calls continue on the old connections.
-  @GuardedBy("this") private void reconnect() {
+  @GuardedBy("this")
+  private void reconnect() {
     Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 
@@ -337,7 +343,7 @@ public final class ServerList implements AutoCloseable {
   private @Nullable String checkConnection(Server server, Duration deadline)
       throws InterruptedException {
     ManagedChannel channel = server.channel();
-    Duration timeout = min(deadline, CONNECT_TIMEOUT);
+    Duration timeout = addresses.size() == 1 ? deadline : min(deadline, CONNECT_TIMEOUT);
     if (!awaitLookup(server)) {
       return DnsLookup.describeTimeout(lookupTimeout) + connectionHints(server);
     }
