@@ -172,7 +172,7 @@ final class LostLeasesRun {
     exportAndLoad(
         page.step("rehearsal")
             .commands()
-            .replace("bindery status", page.exportCommand("temporary")));
+            .replace("bindery status --server 127.0.0.1", page.exportCommand("temporary")));
     assertSame(keaLeases(withoutTime), expected);
     checkClients();
     awaitAllLeases(node);

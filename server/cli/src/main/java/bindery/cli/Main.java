@@ -2,6 +2,7 @@ package bindery.cli;
 
 import bindery.base.DaemonThreads;
 import bindery.cli.node.CompilerDirectives;
+import bindery.cli.node.LocalNodeDefaults;
 import bindery.command.CommandRunner;
 import bindery.command.DnsCacheTtl;
 import bindery.command.ExitCode;
@@ -9,6 +10,7 @@ import bindery.command.Invocation;
 import bindery.command.StandardOutput;
 import bindery.logging.LogbackProvider;
 import bindery.node.Logging;
+import bindery.node.config.NodeEndpoint;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -51,6 +53,9 @@ public final class Main {
     StandardOutput output = new StandardOutput();
     CommandLine root =
         Commands.forName(Invocation.ofProcess(output), commandName, () -> await(ready));
+    if ("root".equals(System.getProperty("user.name"))) {
+      LocalNodeDefaults.install(root, NodeEndpoint.SERVICE_CONFIG);
+    }
     return CommandRunner.withOutput(output, root).execute(arguments);
   }
 

@@ -1,5 +1,6 @@
 package bindery.cli;
 
+import bindery.cli.node.LocalNodeDefaults;
 import bindery.command.Invocation;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -8,6 +9,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +29,15 @@ public record CommandRun(int exit, String out, String err) {
     Map<String, String> variables = new HashMap<>(environment);
     InputStream in = new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8));
     return run(new Invocation(variables, in, false), arguments);
+  }
+
+  /** Runs the command as root does on a host whose node has the given configuration file. */
+  public static CommandRun onNode(
+      Path config, Map<String, String> environment, String... arguments) {
+    CommandLine root =
+        root(new Invocation(environment, InputStream.nullInputStream(), false), arguments);
+    LocalNodeDefaults.install(root, config);
+    return run(root, arguments);
   }
 
   /** Runs the command as on a terminal, where the operator types {@code answer}. */
@@ -60,7 +71,10 @@ public record CommandRun(int exit, String out, String err) {
   }
 
   private static CommandRun run(Invocation invocation, String... arguments) {
-    CommandLine root = root(invocation, arguments);
+    return run(root(invocation, arguments), arguments);
+  }
+
+  private static CommandRun run(CommandLine root, String... arguments) {
     StringWriter out = new StringWriter();
     StringWriter err =
         new StringWriter() {

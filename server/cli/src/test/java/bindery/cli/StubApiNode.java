@@ -44,6 +44,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -55,6 +56,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Fakes a node's feed and admin gRPC services on loopback, with responses set by the test, and
@@ -81,22 +83,29 @@ public final class StubApiNode implements AutoCloseable {
   public final List<ChangeMembersRequest> memberChanges = new CopyOnWriteArrayList<>();
   public final List<SetSettingsRequest> settings = new CopyOnWriteArrayList<>();
   private final Server server;
+  private final int port;
 
-  private StubApiNode() throws IOException {
+  private StubApiNode(@Nullable SslContext tls) throws IOException {
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+            .sslContext(tls)
             .addService(new Feed())
             .addService(new Admin())
             .build()
             .start();
+    port = server.getPort();
   }
 
   public static StubApiNode start() throws IOException {
-    return new StubApiNode();
+    return new StubApiNode(null);
+  }
+
+  public static StubApiNode start(SslContext tls) throws IOException {
+    return new StubApiNode(tls);
   }
 
   public String address() {
-    return "127.0.0.1:" + server.getPort();
+    return "127.0.0.1:" + port;
   }
 
   public void setResultFunction(Function<Exchange, Optional<ItemResult>> value) {

@@ -14,6 +14,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the same admin API call to every given node in parallel. */
@@ -42,7 +43,7 @@ final class ApiFanOut {
       throws InterruptedException {
     ExecutorService executor = Executors.newCachedThreadPool();
     try {
-      return await(submitAll(executor, api, call));
+      return await(submitAll(executor, api.individualServers(), api.timeout(), call));
     } finally {
       executor.shutdownNow();
     }
@@ -51,14 +52,19 @@ final class ApiFanOut {
   /**
    * Like {@link #callAll}, but also compares the clusters of the nodes that return their status.
    * Both calls run at the same time, so that an unreachable node costs only one timeout.
+   *
+   * @param nodes returns new lists of one server each, which this method closes
    */
-  static <T> ComparedReplies<T> callAllAndCompare(ApiArguments api, NodeCall<T> call)
+  static <T> ComparedReplies<T> callAllAndCompare(
+      Supplier<List<ServerList>> nodes, Duration timeout, NodeCall<T> call)
       throws InterruptedException {
     ExecutorService executor = Executors.newCachedThreadPool();
     try {
-      List<Future<Reply<T>>> replies = submitAll(executor, api, call);
+      List<Future<Reply<T>>> replies = submitAll(executor, nodes.get(), timeout, call);
       List<Future<Reply<StatusResponse>>> statuses =
-          api.addresses().size() > 1 ? submitAll(executor, api, AdminClient::status) : List.of();
+          replies.size() > 1
+              ? submitAll(executor, nodes.get(), timeout, AdminClient::status)
+              : List.of();
       return new ComparedReplies<>(await(replies), ClusterComparison.findError(await(statuses)));
     } finally {
       executor.shutdownNow();
@@ -66,10 +72,10 @@ final class ApiFanOut {
   }
 
   private static <T> List<Future<Reply<T>>> submitAll(
-      ExecutorService executor, ApiArguments api, NodeCall<T> call) {
+      ExecutorService executor, List<ServerList> nodes, Duration timeout, NodeCall<T> call) {
     List<Future<Reply<T>>> futures = new ArrayList<>();
-    for (ServerList node : api.individualServers()) {
-      futures.add(executor.submit(() -> callOne(node, api.timeout(), call)));
+    for (ServerList node : nodes) {
+      futures.add(executor.submit(() -> callOne(node, timeout, call)));
     }
     return futures;
   }

@@ -47,20 +47,20 @@ public final class HashCommand extends BaseCommand {
 
   @Override
   public Integer call() throws CommandException, InterruptedException {
-    if (api.addresses().stream().distinct().count() < 2) {
-      printMessage(
-          "Warning: only one node is given, so nothing is compared; add the other nodes with"
-              + " --server");
-    }
     BeginHashResponse beginResponse;
-    try (ServerList servers = api.servers()) {
+    try (ServerList servers = api.serversForReading()) {
       beginResponse = new AdminClient(servers, api.timeout()).beginHash();
     } catch (ApiException e) {
       throw ApiErrors.of(e);
     }
     // In parallel, because a node keeps an unclaimed snapshot for only a minute.
     ComparedReplies<HashResponse> compared =
-        ApiFanOut.callAllAndCompare(api, node -> node.hash(beginResponse));
+        MemberFanOut.callAllAndCompare(api, node -> node.hash(beginResponse), err());
+    if (compared.replies().stream().map(Reply::server).distinct().count() < 2) {
+      printMessage(
+          "Warning: only one node is given, so nothing is compared; add the other nodes with"
+              + " --server");
+    }
     write(compared.replies());
     ExitCode result = compareHashes(compared.replies(), beginResponse.getRevision());
     compared.clusterError().ifPresent(error -> printMessage("Error: " + error));

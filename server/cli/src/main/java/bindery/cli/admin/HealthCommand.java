@@ -36,7 +36,7 @@ import picocli.CommandLine.Option;
     name = "health",
     description = {
       "Checks that each node can write and read. The node commits a Raft log entry, applies it, and"
-          + " reads from its store.",
+          + " reads from its store. As root on a node, without --server, it checks all members.",
       "Lists each problem with its cause and remedy, and marks those that can cost routes. On a"
           + " terminal, it begins with the console's verdict, and shows each problem once.",
       "Exits with 3 if a node fails, is unreachable, or belongs to another cluster than the others."
@@ -66,7 +66,7 @@ public final class HealthCommand extends BaseCommand {
   @Override
   public Integer call() throws InterruptedException {
     ComparedReplies<ProveResponse> compared =
-        ApiFanOut.callAllAndCompare(api, AdminClient::checkHealth);
+        MemberFanOut.callAllAndCompare(api, AdminClient::checkHealth, err());
     List<Reply<ProveResponse>> replies = compared.replies();
     Optional<String> clusterError = compared.clusterError();
     List<ProveResponse> responses =

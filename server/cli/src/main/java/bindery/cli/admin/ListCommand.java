@@ -41,7 +41,7 @@ abstract class ListCommand<T> extends BaseCommand {
   @Override
   public final Integer call() throws CommandException, InterruptedException {
     T response;
-    try (ServerList servers = api.servers()) {
+    try (ServerList servers = api.serversForReading()) {
       response = fetch(servers, api.timeout());
     } catch (ApiException e) {
       throw ApiErrors.of(e);

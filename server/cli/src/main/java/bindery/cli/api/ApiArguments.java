@@ -6,11 +6,16 @@ import bindery.argument.ServerAddressConverters;
 import bindery.argument.TlsArguments;
 import bindery.model.HostPort;
 import bindery.model.NodeApi;
+import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Holds the server, timeout and TLS options shared by all commands that call the gRPC API. */
 public final class ApiArguments {
@@ -24,7 +29,7 @@ public final class ApiArguments {
           "API address of a node (default port "
               + NodeApi.PORT
               + "). Repeatable: status, health and hash call every node; other commands use the"
-              + " first that is reachable. Default: ${DEFAULT-VALUE}.")
+              + " first that is reachable. Default: ${DEFAULT-VALUE}. On a node, root needs neither this option nor a certificate.")
   private List<HostPort> servers = List.of();
 
   @Option(
@@ -36,13 +41,48 @@ public final class ApiArguments {
 
   @Mixin private TlsArguments tls = new TlsArguments();
 
-  public List<HostPort> addresses() {
-    return servers;
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec = CommandSpec.create();
+
+  private @Nullable Function<HostPort, Optional<LocalNode>> localNodeFinder; // null once used
+  private Optional<LocalNode> localNode = Optional.empty();
+  private boolean hasNamedLocalNode;
+
+  /** Sets the function that may replace the default server, when the command first needs one. */
+  public synchronized void defaultTo(Function<HostPort, Optional<LocalNode>> finder) {
+    localNodeFinder = finder;
   }
 
-  /** Returns a failover list of all given servers. The caller closes it. */
-  public ServerList servers() {
-    return serverList(servers, security());
+  /** Returns the node of this host, if the command uses it in place of the options. */
+  public synchronized Optional<LocalNode> localNode() {
+    if (localNodeFinder != null) {
+      localNode = localNodeFinder.apply(servers.get(0));
+      localNodeFinder = null;
+    }
+    return localNode;
+  }
+
+  public List<HostPort> addresses() {
+    return localNode().map(node -> List.of(node.address())).orElse(servers);
+  }
+
+  /**
+   * Returns a failover list of all given servers, and says so if it is the local node. The caller
+   * closes it.
+   */
+  public synchronized ServerList servers() {
+    if (!hasNamedLocalNode) {
+      PrintWriter err = spec.commandLine().getErr();
+      localNode().flatMap(LocalNode::describe).ifPresent(err::println);
+      err.flush();
+      hasNamedLocalNode = true;
+    }
+    return serversForReading();
+  }
+
+  /** Like {@link #servers}, but prints nothing. Only for calls that change no data. */
+  public ServerList serversForReading() {
+    return serverList(servers);
   }
 
   /** Like {@link #servers}, but an expired or not yet valid certificate is only a warning. */
@@ -53,16 +93,16 @@ public final class ApiArguments {
 
   /** Returns a separate list for each server, in the order given. The caller closes them. */
   public List<ServerList> individualServers() {
-    ApiSecurity security = security();
-    return servers.stream().map(address -> serverList(List.of(address), security)).toList();
+    return addresses().stream().map(address -> serverList(List.of(address))).toList();
   }
 
-  private ServerList serverList(List<HostPort> addresses, @Nullable ApiSecurity security) {
+  private ServerList serverList(List<HostPort> addresses) {
+    Optional<LocalNode> node = localNode();
+    if (node.isPresent()) {
+      return node.get().connect(timeout);
+    }
+    ApiSecurity security = tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
     return new ServerList(addresses, security, new WrongPortDiagnoser(security != null), timeout);
-  }
-
-  private @Nullable ApiSecurity security() {
-    return tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
   }
 
   public Duration timeout() {

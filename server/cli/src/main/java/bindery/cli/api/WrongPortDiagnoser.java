@@ -34,9 +34,16 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
   private static final Duid PROBE_DUID = new Duid(Bytes.parseHex("0004" + "00".repeat(16)));
 
   private final boolean usesTls;
+  private final String hint;
 
   WrongPortDiagnoser(boolean usesTls) {
+    this(usesTls, "");
+  }
+
+  /** Creates a diagnoser whose hint, unless it is empty, replaces that for the default address. */
+  WrongPortDiagnoser(boolean usesTls, String hint) {
     this.usesTls = usesTls;
+    this.hint = hint;
   }
 
   boolean mayProbe(int port) {
@@ -75,10 +82,10 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
 
   @Override
   public String unreachableHint(HostPort server) {
-    return server.equals(DEFAULT_API)
+    return hint.isEmpty() && server.equals(DEFAULT_API)
         ? " (specify a node with --server HOST:PORT; for bindery dev, use --server "
             + new HostPort(DEFAULT_API.host(), DevPorts.BASE + DevPorts.API)
             + ")"
-        : "";
+        : hint;
   }
 }

@@ -73,7 +73,7 @@ abstract class LookupCommand extends BaseCommand {
   final <T> T request(boolean showsProgress, Call<T> call)
       throws CommandException, InterruptedException {
     AtomicReference<String> status = new AtomicReference<>("");
-    try (ServerList servers = api.servers();
+    try (ServerList servers = api.serversForReading();
         ProgressLine line =
             new ProgressLine(
                 err(),

@@ -9,11 +9,10 @@ import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.options.HaOptions;
 import bindery.model.HostPort;
 import bindery.node.config.EmbeddedFeeder;
-import bindery.node.config.NodeConfig;
+import bindery.node.config.NodeEndpoint;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -62,7 +61,7 @@ final class EmbeddedKeaConnector implements EmbeddedFeeder {
       @Nullable ApiSecurity security,
       PrometheusRegistry metrics)
       throws IOException {
-    HostPort ownApi = connectAddress(api);
+    HostPort ownApi = NodeEndpoint.connectAddress(api);
     ServerList servers = ServerList.forLocalNode(ownApi, security);
     ServerList auxiliaryServers = ServerList.forLocalNode(ownApi, security);
     CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
@@ -89,12 +88,6 @@ final class EmbeddedKeaConnector implements EmbeddedFeeder {
         connector.address(),
         options.source());
     return endpoint;
-  }
-
-  private static HostPort connectAddress(InetSocketAddress api) {
-    InetAddress host =
-        api.getAddress().isAnyLocalAddress() ? InetAddress.getLoopbackAddress() : api.getAddress();
-    return HostPort.parse(NodeConfig.formatAddress(new InetSocketAddress(host, api.getPort())));
   }
 
   private void disable(ApiException reason, HaOptions options) {

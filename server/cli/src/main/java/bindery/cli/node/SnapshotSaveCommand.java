@@ -249,7 +249,7 @@ public final class SnapshotSaveCommand extends BaseCommand {
 
   private long download(OutputStream out)
       throws CommandException, IOException, InterruptedException {
-    try (ServerList servers = api.servers()) {
+    try (ServerList servers = api.serversForReading()) {
       return download(servers, out);
     }
   }
