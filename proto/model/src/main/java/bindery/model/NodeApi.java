@@ -29,5 +29,8 @@ public final class NodeApi {
   /** Begins the name of a finding that nodes show as a note, without a warning or an alert. */
   public static final String NOTE_PREFIX = "note.";
 
+  /** The health check that has a note until the first source has been fed. */
+  public static final String NEVER_FED_CHECK = "never-fed";
+
   private NodeApi() {}
 }

@@ -151,7 +151,9 @@ final class NodeHealth implements Readiness {
           Stream.of(
               ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
               ReplicaHealthChecks.clock(status, view)),
-          ServerNotes.check(view.sources()).stream());
+          Stream.concat(
+              ReplicaHealthChecks.neverFed(status, view).stream(),
+              ServerNotes.check(view.sources()).stream()));
     }
   }
 

@@ -123,6 +123,8 @@ final class NodeStatusTest {
           .contains("bindery_cluster_state{state=\"healthy\"} 1.0")
           .contains("bindery_cluster_member_ready{member=");
 
+      assertThat(node.get("/readyz?verbose")).contains("[+]never-fed ok: no source has");
+
       feed.reportSyncProgress(() -> OptionalDouble.of(0.25));
       feed.put(Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build());
       feed.put(exchangeWithTwoLeases());
@@ -134,10 +136,12 @@ final class NodeStatusTest {
                   () -> admin.status().getSources(0), source -> source.getSync().getLeases() == 2);
       assertThat(syncing.getFed()).isFalse();
       assertThat(syncing.getSync().getPermille()).isEqualTo(250);
+      await().atMost(TIMEOUT).until(() -> node.get("/readyz?verbose").contains("is still running"));
 
       feed.put(Item.newBuilder().setEndSync(EndSync.getDefaultInstance()).build());
       feed.flush();
       await().atMost(TIMEOUT).until(() -> !admin.status().getSources(0).hasSync());
+      await().atMost(TIMEOUT).until(() -> !node.get("/readyz?verbose").contains("never-fed"));
     }
   }
 }

@@ -11,6 +11,7 @@ import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
+import bindery.model.NodeApi;
 import bindery.v1.CheckStatus;
 import bindery.v1.ClusterStatus;
 import bindery.v1.Problem;
@@ -54,7 +55,8 @@ public final class HealthCommand extends BaseCommand {
 
   @Option(
       names = "--fail-on-route-risk",
-      description = "Also exits with 3 if a problem can cost routes, such as a stopped feeder.")
+      description =
+          "Also exits with 3 if a problem can cost routes, such as a stopped feeder, or if no source has been fed yet.")
   private boolean failsOnRouteRisk;
 
   private final boolean isTerminal;
@@ -66,7 +68,7 @@ public final class HealthCommand extends BaseCommand {
   @Override
   public Integer call() throws InterruptedException {
     ComparedReplies<ProveResponse> compared =
-        MemberFanOut.callAllAndCompare(api, AdminClient::checkHealth, err());
+        MemberFanOut.callAllAndCompare(api, this::checkHealth, err());
     List<Reply<ProveResponse>> replies = compared.replies();
     Optional<String> clusterError = compared.clusterError();
     List<ProveResponse> responses =
@@ -101,6 +103,19 @@ public final class HealthCommand extends BaseCommand {
     boolean hasFailed =
         failures > 0 || clusterError.isPresent() || (failsOnRouteRisk && canCostRoutes);
     return (hasFailed ? ExitCode.UNHEALTHY : ExitCode.OK).number();
+  }
+
+  private ProveResponse checkHealth(AdminClient node) throws ApiException, InterruptedException {
+    ProveResponse.Builder response = node.checkHealth().toBuilder();
+    // A node cannot know whether its cluster is in use. A caller that asks about routes expects
+    // that.
+    for (CheckStatus.Builder check : response.getChecksBuilderList()) {
+      if (failsOnRouteRisk && check.getName().equals(NodeApi.NEVER_FED_CHECK)) {
+        check.setVerdict(CheckStatus.Verdict.WARNING);
+        check.getProblemsBuilderList().forEach(problem -> problem.setCanCostRoutes(true));
+      }
+    }
+    return response.build();
   }
 
   private static void printTable(List<Reply<ProveResponse>> replies, PrintWriter out) {

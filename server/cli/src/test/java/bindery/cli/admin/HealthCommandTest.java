@@ -166,6 +166,20 @@ final class HealthCommandTest {
   }
 
   @Test
+  void health_neverFed_isANoteButARiskForRoutes() {
+    CheckStatus note = checkWithProblem("never-fed", CheckStatus.Verdict.OK, "no source");
+    second.setHealth(healthy("n2").addChecks(note).build());
+
+    CommandRun plain = runOnTerminal();
+    assertThat(plain.exit()).isZero();
+    assertThat(plain.err()).startsWith("Cluster healthy (").contains("Note: node n2: never-fed");
+
+    CommandRun strict = runHealth("--fail-on-route-risk");
+    assertThat(strict.exit()).isEqualTo(3);
+    assertThat(strict.err()).startsWith("Warning: ").contains("[never-fed, can cost routes]");
+  }
+
+  @Test
   void health_clusterDegraded_reportsItFirstAndExits0() {
     second.setHealth(
         healthy("n2")

@@ -1,6 +1,7 @@
 package bindery.admin.health;
 
 import bindery.base.Plural;
+import bindery.model.NodeApi;
 import bindery.v1.CheckStatus;
 import bindery.v1.Problem;
 import java.util.List;
@@ -33,6 +34,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     STORE("store", "a-store-is-damaged"),
     /** The sources are feeding correctly. */
     FEED("feed", "the-cluster-has-no-leader"),
+    /** No source has finished its first resync. Never warns. Omitted otherwise. */
+    NEVER_FED(NodeApi.NEVER_FED_CHECK, "no-source-has-been-fed"),
     /** The feeders' notes about their DHCPv6 servers. Never warns, and is omitted without one. */
     SERVER_NOTE("server-note", "a-feeder-has-a-note"),
     /** The node supports a higher level than the cluster has. Never warns. Omitted otherwise. */
