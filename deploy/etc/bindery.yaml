@@ -236,6 +236,11 @@ feed:
   # settings set`.
   #retain-ended: 24h
 
+  # How long the cluster keeps who held each lease. If unset, it equals retain-ended. Used only at
+  # cluster bootstrap; change it later with `bindery settings set`.
+  # No default; an example:
+  #retain-history: 90d
+
   # How long a source may send nothing before it is considered silent. Used only at cluster
   # bootstrap; change it later with `bindery settings set`.
   #source-silent-after: 15m

@@ -13,40 +13,44 @@ import java.util.StringJoiner;
  * later, in the same way as flags and environment variables.
  */
 final class ConfigFileParser {
-  private final Path file;
+  /**
+   * One option in a file.
+   *
+   * @param text the value as a flag would have it
+   * @param origin names the file and the key, for error messages
+   */
+  record Value(JsonNode node, String text, String origin) {}
+
+  private final String origin;
   private final ConfigProblems problems;
-  private final Map<String, String> values = new LinkedHashMap<>();
+  private final Map<String, Value> values = new LinkedHashMap<>();
   private final Map<String, Setting<?>> settings = new LinkedHashMap<>();
 
-  private ConfigFileParser(Path file, List<Setting<?>> known, ConfigProblems problems) {
-    this.file = file;
+  private ConfigFileParser(String origin, List<Setting<?>> known, ConfigProblems problems) {
+    this.origin = origin;
     this.problems = problems;
     known.forEach(setting -> settings.put(setting.key(), setting));
   }
 
   /** Returns the values by key. Unreadable entries are added to {@code problems} and omitted. */
-  static Map<String, String> read(Path file, List<Setting<?>> known, ConfigProblems problems) {
-    ConfigFileParser reader = new ConfigFileParser(file, known, problems);
-    reader.read();
-    return reader.values;
-  }
-
-  private void read() {
-    JsonNode root;
+  static Map<String, Value> read(Path file, List<Setting<?>> known, ConfigProblems problems) {
     try {
-      root = YamlFile.read(file).root();
+      return read(YamlFile.read(file).root(), file.toString(), known, problems);
     } catch (ConfigException e) {
       e.problems().forEach(problems::add);
-      return;
+      return Map.of();
     }
-    if (root.isNull()) {
-      return;
+  }
+
+  /** Does the same for a part of a file, which {@code origin} names. */
+  static Map<String, Value> read(
+      JsonNode options, String origin, List<Setting<?>> known, ConfigProblems problems) {
+    if (!options.isObject() && !options.isNull()) {
+      problems.add(origin + ": expected options as KEY: VALUE lines");
     }
-    if (!root.isObject()) {
-      problems.add(file + ": expected options as KEY: VALUE lines");
-      return;
-    }
-    root.properties().forEach(entry -> readEntry(entry.getKey(), entry.getValue()));
+    ConfigFileParser reader = new ConfigFileParser(origin, known, problems);
+    options.properties().forEach(entry -> reader.readEntry(entry.getKey(), entry.getValue()));
+    return reader.values;
   }
 
   private void readEntry(String key, JsonNode value) {
@@ -58,12 +62,12 @@ final class ConfigFileParser {
       if (!value.isObject() && !value.isNull()) {
         problems.add(
             "%s: %s: %s (expected a section that contains options such as %s)"
-                .formatted(file, key, value, firstOptionIn(key)));
+                .formatted(origin, key, value, firstOptionIn(key)));
       }
       value.properties().forEach(entry -> readEntry(key + "." + entry.getKey(), entry.getValue()));
     } else {
       problems.add(
-          file
+          origin
               + ": unknown option "
               + key
               + NameSuggester.nearest(key, settings.keySet())
@@ -93,7 +97,7 @@ final class ConfigFileParser {
         };
     if (!hasValidShape) {
       problems.add(
-          file + ": " + key + ": " + value + " (expected " + setting.type().expected() + ")");
+          origin + ": " + key + ": " + value + " (expected " + setting.type().expected() + ")");
       return;
     }
     if (value.isNull()) {
@@ -111,7 +115,7 @@ final class ConfigFileParser {
     }
     // An empty list counts as unset; an empty string is validated like any other value.
     if (value.isValueNode() || !value.isEmpty()) {
-      values.put(key, joined.toString());
+      values.put(key, new Value(value, joined.toString(), origin + ": " + key));
     }
   }
 }

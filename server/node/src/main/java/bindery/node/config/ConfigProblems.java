@@ -31,7 +31,7 @@ public final class ConfigProblems {
     return found.isEmpty();
   }
 
-  List<String> list() {
+  public List<String> list() {
     return List.copyOf(found);
   }
 

@@ -1,6 +1,5 @@
 package bindery.node.config;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -23,16 +22,14 @@ public final class ConfigValues {
   static ConfigValues read(
       Map<String, String> flags,
       Map<String, String> environment,
-      @Nullable Path file,
+      Map<String, ConfigFileParser.Value> fromFile,
       List<Setting<?>> settings,
       ConfigProblems problems) {
-    Map<String, String> fromFile =
-        file == null ? Map.of() : ConfigFileParser.read(file, settings, problems);
     ConfigValues result = new ConfigValues();
     for (Setting<?> setting : settings) {
       String flag = flags.get(setting.key());
       String variable = environment.get(setting.environmentVariable());
-      String inFile = fromFile.get(setting.key());
+      ConfigFileParser.Value inFile = fromFile.get(setting.key());
       if (flag != null || variable != null || inFile != null) {
         result.explicitKeys.add(setting.key());
       }
@@ -41,7 +38,7 @@ public final class ConfigValues {
       } else if (variable != null) {
         result.parse(setting, variable, setting.environmentVariable(), problems);
       } else if (inFile != null) {
-        result.parse(setting, inFile, file + ": " + setting.key(), problems);
+        result.parse(setting, inFile.text(), inFile.origin(), problems);
       } else if (setting.defaultText() != null) {
         result.parse(setting, setting.defaultText(), setting.key(), problems);
       }

@@ -28,7 +28,9 @@ public record NodeEndpoint(String cluster, String node, HostPort api, Optional<T
   public static NodeEndpoint read(Path file, FeederPlugin plugin) throws ConfigException {
     ConfigProblems problems = new ConfigProblems();
     List<Setting<?>> all = NodeSettings.all(plugin);
-    ConfigValues values = ConfigValues.read(Map.of(), Map.of(), file, all, problems);
+    ConfigValues values =
+        ConfigValues.read(
+            Map.of(), Map.of(), ConfigFileParser.read(file, all, problems), all, problems);
     boolean isUnreadable = !problems.isEmpty() && all.stream().noneMatch(values::isSet);
     if (isUnreadable
         || Stream.<Setting<?>>of(NodeSettings.CLUSTER, NodeSettings.NODE, NodeSettings.API_LISTEN)

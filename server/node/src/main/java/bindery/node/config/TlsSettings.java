@@ -3,10 +3,10 @@ package bindery.node.config;
 import java.nio.file.Path;
 
 /** Declares the options of the {@code tls} section, in sample file order. */
-final class TlsSettings {
+public final class TlsSettings {
   static final SettingGroup GROUP = new SettingGroup();
 
-  static final Setting<Path> CA =
+  public static final Setting<Path> CA =
       GROUP.withoutDefault(
           "tls.ca",
           SettingType.FILE,
@@ -16,14 +16,14 @@ final class TlsSettings {
               + " client certificate from this CA. bindery cert creates the files. All files in"
               + " this section are reloaded when they change.");
 
-  static final Setting<Path> CERT =
+  public static final Setting<Path> CERT =
       GROUP.withoutDefault(
           "tls.cert",
           SettingType.FILE,
           "/etc/bindery/tls/n1.crt",
           "Certificate of this node (PEM), issued for its node name by bindery cert node.");
 
-  static final Setting<Path> KEY =
+  public static final Setting<Path> KEY =
       GROUP.withoutDefault(
           "tls.key",
           SettingType.FILE,
@@ -31,7 +31,7 @@ final class TlsSettings {
           "Private key of the certificate (PEM, PKCS #8, unencrypted). Must not be readable by"
               + " other users.");
 
-  static final Setting<Path> CRL =
+  public static final Setting<Path> CRL =
       GROUP.withoutDefault(
           "tls.crl",
           SettingType.FILE,
