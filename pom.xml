@@ -55,6 +55,7 @@
     <archunit.version>1.5.1</archunit.version>
     <awaitility.version>4.4.1</awaitility.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <commons.compress.version>1.28.0</commons.compress.version>
     <errorprone.version>2.42.0</errorprone.version>
     <googlejavaformat.version>1.28.0</googlejavaformat.version>
     <fastcsv.version>4.4.0</fastcsv.version>
@@ -125,6 +126,7 @@
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId><version>${fastcsv.version}</version></dependency>
       <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId><version>${fastexcel.version}</version></dependency>
+      <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId><version>${commons.compress.version}</version></dependency>
       <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version></dependency>
       <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>

@@ -17,6 +17,7 @@
     <dependency><groupId>bindery</groupId><artifactId>bindery-routes</artifactId></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId></dependency>
     <dependency><groupId>org.dhatim</groupId><artifactId>fastexcel</artifactId></dependency>
+    <dependency><groupId>org.apache.commons</groupId><artifactId>commons-compress</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><type>test-jar</type></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId><type>test-jar</type></dependency>

@@ -125,7 +125,7 @@ final class ArchitectureTest {
           "kea.syntax kea.lease kea.csv kea.config kea.link kea.check kea"
               + " kea.ha.options kea.ha.state kea.ha.server kea.ha.feed kea.ha.reconcile kea.ha.listener kea.ha",
           "node.config node",
-          "cli.api cli.print cli.query cli.lookup cli.feed cli.admin cli.cert cli.node cli");
+          "cli.api cli.print cli.query cli.lookup cli.feed cli.admin cli.cert cli.node cli.hosts cli");
 
   private static Map.Entry<String, List<String>> uses(String name, String used) {
     return entry(name, words(used));

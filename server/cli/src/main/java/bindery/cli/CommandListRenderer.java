@@ -19,7 +19,7 @@ final class CommandListRenderer implements IHelpSectionRenderer {
   private static final Map<String, List<String>> TASKS = new LinkedHashMap<>();
 
   static {
-    TASKS.put("Set up and run:", List.of("dev", "node", "cert"));
+    TASKS.put("Set up and run:", List.of("dev", "hosts", "node", "cert"));
     TASKS.put("Load data:", List.of("feed", "link", "source"));
     TASKS.put("Query:", List.of("lease", "relay", "query", "routes"));
     TASKS.put("Monitor:", List.of("status", "health", "hash"));

@@ -29,6 +29,7 @@ import bindery.cli.feed.FeedGroup;
 import bindery.cli.feed.FeedJsonCommand;
 import bindery.cli.feed.FeedKeaCsvCommand;
 import bindery.cli.feed.FeedKeaHaCommand;
+import bindery.cli.hosts.HostsCommand;
 import bindery.cli.lookup.LookupCommands;
 import bindery.cli.node.DevCommand;
 import bindery.cli.node.KeaHaPlugin;
@@ -166,6 +167,7 @@ public final class Commands {
     commands.add("status", () -> new CommandLine(new StatusCommand(invocation)));
     commands.add("health", () -> new CommandLine(new HealthCommand(invocation)));
     commands.add("cert", CertCommands::group);
+    commands.add("hosts", () -> new CommandLine(new HostsCommand()));
     commands.add("hash", () -> new CommandLine(new HashCommand()));
     commands.add(
         "upgrade",

@@ -59,14 +59,19 @@ public final class CommandRunner {
           EscapingWriter.install(root);
           return delegate.execute(parsed);
         });
-    root.setExpandAtFiles(false); // a value may begin with @, as a time or a host name does
-    root.setCaseInsensitiveEnumValuesAllowed(true);
+    configureParser(root);
     root.setParameterExceptionHandler(CommandErrorHandler::handleUsageError);
     root.setExecutionExceptionHandler(
         (thrown, command, parsed) ->
             CommandErrorHandler.handleFailure(
                 translation.apply(FutureFailure.cause(thrown)), command));
     return root;
+  }
+
+  /** Sets how the command and its subcommands read their arguments. */
+  public static void configureParser(CommandLine root) {
+    root.setExpandAtFiles(false); // a value may begin with @, as a time or a host name does
+    root.setCaseInsensitiveEnumValuesAllowed(true);
   }
 
   private static LogFormat logFormat(CommandLine.ParseResult parsed) {

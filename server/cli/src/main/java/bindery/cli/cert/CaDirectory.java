@@ -48,6 +48,11 @@ record CaDirectory(Path path) {
   private static final String CERTIFICATE_SUFFIX = ".crt";
   private static final int PEM_LINE_LENGTH = 64;
 
+  /** Returns whether a certificate's files with this name would be hidden, or replace the CA's. */
+  static boolean isReserved(String name) {
+    return name.equals(CA) || name.startsWith(".");
+  }
+
   Path certificateFile(String name) {
     return path.resolve(name + CERTIFICATE_SUFFIX);
   }
@@ -79,6 +84,15 @@ record CaDirectory(Path path) {
           .sorted()
           .toList();
     }
+  }
+
+  /** Creates a CA with an empty CRL. */
+  CertificateAuthority createCa(String cluster, Instant notAfter) throws IOException {
+    CertificateAuthority ca =
+        CertificateAuthority.create(cluster, CertArguments.notBefore(), notAfter);
+    write(CA, ca.credentials());
+    write(ca.signCrl(Optional.empty(), List.of(), Instant.now(), ca.expiry()));
+    return ca;
   }
 
   CertificateAuthority loadCa() throws CommandException {

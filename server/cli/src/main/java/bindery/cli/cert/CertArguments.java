@@ -11,18 +11,21 @@ import picocli.CommandLine.ParameterException;
 
 /** Holds {@code --dir} for the {@code cert} commands, and checks names and validity periods. */
 final class CertArguments {
+  static final int DAYS_DEFAULT = 365;
+  static final int CA_DAYS_DEFAULT = 3_650;
+
   // Backdate certificates so that a node with a slow clock accepts them.
-  private static final Duration BACKDATE = Duration.ofHours(1);
+  static final Duration BACKDATE = Duration.ofHours(1);
   private static final int DAYS_MAX = 36_500;
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      defaultValue = "bindery-ca",
+      defaultValue = CertificateKeeper.DIRECTORY_DEFAULT,
       description =
           "Directory with the CA key and the issued certificates. It gives full access to the"
               + " cluster, so keep it off the nodes. Default: ${DEFAULT-VALUE}.")
-  private Path dir = Path.of("bindery-ca");
+  private Path dir = Path.of(CertificateKeeper.DIRECTORY_DEFAULT);
 
   CaDirectory caDirectory() {
     return new CaDirectory(dir);
@@ -56,7 +59,7 @@ final class CertArguments {
 
   /** Rejects a base name for certificate files that is invalid or reserved for the CA. */
   static String checkFileName(String text, CommandLine command) {
-    if (text.equals(CaDirectory.CA) || text.startsWith(".")) {
+    if (CaDirectory.isReserved(text)) {
       throw new ParameterException(
           command,
           "\""

@@ -5,8 +5,6 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import java.io.IOException;
 import java.time.Instant;
-import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -34,11 +32,11 @@ final class CertCaCommand extends BaseCommand {
   @Option(
       names = "--days",
       paramLabel = "DAYS",
-      defaultValue = "3650",
+      defaultValue = "" + CertArguments.CA_DAYS_DEFAULT,
       description =
           "Validity of the CA in days. Issued certificates expire no later than the CA. Default:"
               + " ${DEFAULT-VALUE}.")
-  private int days = 3_650;
+  private int days = CertArguments.CA_DAYS_DEFAULT;
 
   @Override
   public Integer call() throws CommandException, IOException {
@@ -53,10 +51,7 @@ final class CertCaCommand extends BaseCommand {
               .formatted(name, existing.expiry()));
       return ExitCode.OK.number();
     }
-    CertificateAuthority ca =
-        CertificateAuthority.create(name, CertArguments.notBefore(), notAfter);
-    directory.write(CaDirectory.CA, ca.credentials());
-    directory.write(ca.signCrl(Optional.empty(), List.of(), Instant.now(), ca.expiry()));
+    CertificateAuthority ca = directory.createCa(name, notAfter);
     printPaths(directory);
     printMessage(
         "created the CA of cluster "

@@ -3,16 +3,13 @@ package bindery.cli.cert;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
-import bindery.model.Ipv6Address;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.Role;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -29,12 +26,6 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example: bindery cert node n1 --address 10.0.0.1 --address n1.example.net"},
     mixinStandardHelpOptions = true)
 final class CertNodeCommand extends BaseCommand {
-  // Commands run on the node itself connect to loopback by default.
-  private static final List<String> LOOPBACK = List.of("localhost", "127.0.0.1", "::1");
-  private static final Pattern IPV4 =
-      Pattern.compile("((25[0-5]|2[0-4]\\d|1?\\d?\\d)(\\.(?!$)|$)){4}");
-  private static final Pattern NUMBERS = Pattern.compile("[0-9.]+");
-  private static final Pattern DNS = Pattern.compile("[A-Za-z0-9][A-Za-z0-9.-]{0,252}");
 
   @Mixin private CertArguments arguments = new CertArguments();
 
@@ -56,25 +47,19 @@ final class CertNodeCommand extends BaseCommand {
   @Override
   public Integer call() throws CommandException, IOException {
     String name = CertArguments.checkFileName(node, commandLine());
-    Set<String> hosts = new LinkedHashSet<>();
-    if (DNS.matcher(name).matches()) {
-      hosts.add(name);
-    }
     for (String address : addresses) {
-      if (!isHost(address)) {
+      if (!CertificateNames.isHost(address)) {
         throw usageError(
             "--address \""
                 + address
                 + "\" (expected a name or an address without a port or brackets, such as"
                 + " 10.0.0.1)");
       }
-      hosts.add(address);
     }
-    hosts.addAll(LOOPBACK);
     CertificateIssuer.issue(
             arguments.caDirectory(),
             new CertificatePrincipal(Role.NODE, name, Set.of()),
-            List.copyOf(hosts),
+            CertificateNames.hostsOfNode(name, addresses),
             validity,
             commandLine())
         .ifPresent(issued -> printNextSteps(name, issued));
@@ -94,17 +79,5 @@ tls:
 """,
         name, issued.cluster(), issued.notAfter(), name, name);
     err.flush();
-  }
-
-  private static boolean isHost(String text) {
-    if (text.indexOf(':') < 0) {
-      return (NUMBERS.matcher(text).matches() ? IPV4 : DNS).matcher(text).matches();
-    }
-    try {
-      var unused = Ipv6Address.parse(text);
-      return true;
-    } catch (IllegalArgumentException e) {
-      return false;
-    }
   }
 }

@@ -13,9 +13,9 @@ import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -227,7 +227,7 @@ final class CertificateAuthority {
   }
 
   private static GeneralNames alternativeNames(CertificateNames names) {
-    List<GeneralName> all = new ArrayList<>();
+    Set<GeneralName> all = new LinkedHashSet<>(); // an address can be listed in two notations
     for (String host : names.hosts()) {
       int kind = ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName;
       all.add(new GeneralName(kind, host));

@@ -13,9 +13,9 @@ final class ValidityArguments {
   @Option(
       names = "--days",
       paramLabel = "DAYS",
-      defaultValue = "365",
+      defaultValue = "" + CertArguments.DAYS_DEFAULT,
       description = "Validity of the certificate in days. Default: ${DEFAULT-VALUE}.")
-  private int days = 365;
+  private int days = CertArguments.DAYS_DEFAULT;
 
   int days() {
     return days;
