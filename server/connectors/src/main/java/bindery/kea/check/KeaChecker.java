@@ -38,6 +38,7 @@ public final class KeaChecker {
   private String lastActivity = "";
   private volatile boolean isLeaseFileConfirmed;
   private volatile Supplier<Map<KeaRequirement, String>> otherProblems = Map::of;
+  private Optional<StoppedKeaDetector> stopDetector = Optional.empty();
 
   /**
    * Creates the checker of a running feeder.
@@ -71,6 +72,11 @@ public final class KeaChecker {
     otherProblems = problems;
   }
 
+  /** Adds a note while this detector finds that Kea has stopped. Call it before the first check. */
+  public void detectStopWith(StoppedKeaDetector detector) {
+    stopDetector = Optional.of(detector);
+  }
+
   /** Returns the findings that the operator has not accepted. May block for Kea's responses. */
   public List<Finding> check() throws InterruptedException {
     KeaConfigState state = monitor.poll();
@@ -86,6 +92,9 @@ public final class KeaChecker {
       problems.put(
           KeaRequirement.MISSED_GRANTS,
           "Kea's statistics show new leases, but no update has reached the feeder");
+    }
+    if (stopDetector.isPresent() && stopDetector.get().hasStopped()) {
+      problems.put(KeaRequirement.KEA_RUNNING, "Kea's host no longer listens on UDP port 547");
     }
     problems.putAll(otherProblems.get());
     isLeaseFileConfirmed =

@@ -1,6 +1,7 @@
 package bindery.kea.check;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
@@ -371,6 +372,33 @@ final class KeaCheckerTest {
         .extracting(Finding::getMessage)
         .asString()
         .containsSubsequence("control agent", "http-dedicated-listener");
+  }
+
+  @Test
+  void check_portClosedForLongerThanARestart_hasANote() throws Exception {
+    String client =
+        "  7: 00000000000000000000000000000000:0222 00000000000000000000000001000000:0223 01\n";
+    String server =
+        " 12: 000002FF000000000000000002000100:0223 00000000000000000000000000000000:0000 07\n";
+    Path sockets = Files.writeString(directory.resolve("udp6"), client);
+    AtomicLong seconds = new AtomicLong();
+    KeaChecker checker = csv(leases);
+    checker.detectStopWith(new StoppedKeaDetector(sockets, () -> seconds.get() * 1_000_000_000));
+    seconds.set(100);
+    assertThat(checker.check()).as("Kea may be in a container").isEmpty();
+
+    Files.writeString(sockets, client + server);
+    assertThat(checker.check()).isEmpty();
+    Files.writeString(sockets, client);
+    seconds.set(129);
+    assertThat(checker.check()).as("a restart").isEmpty();
+    seconds.set(130);
+    assertThat(checker.check())
+        .extracting(Finding::getName, Finding::getHidesLeases)
+        .containsExactly(tuple("note.kea-running", false));
+
+    Files.writeString(sockets, server);
+    assertThat(checker.check()).isEmpty();
   }
 
   @Test
