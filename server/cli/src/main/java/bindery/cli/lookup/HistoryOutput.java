@@ -86,31 +86,52 @@ final class HistoryOutput {
   private static void printPeriod(
       HoldingPeriod period, LeaseHistoryResponse history, TableWriter table) {
     String client = period.getHolder().getClient();
-    table.row(
-        List.of(
-            LeaseColumns.time(period.getSince())
-                + (period.getMayStartEarlier() ? " or earlier" : ""),
-            until(period),
-            period.getUncertain() ? "unknown" : client,
-            period.getUncertain() ? "-" : endReason(period).replace('_', ' ')));
-    for (UnknownInterval unknown : history.getUnknownList()) {
-      long from = Math.max(unknown.getFrom(), period.getSince());
-      long until = Math.min(unknown.getUntil(), end(period));
-      if (from <= until) {
-        String when =
-            (from == until ? "at " : "from " + LeaseColumns.time(from) + " to ")
-                + LeaseColumns.time(until);
-        table.detail(List.of("unknown " + when + ":", unknown.getDescription()));
-      }
+    String since =
+        LeaseColumns.time(period.getSince()) + (period.getMayStartEarlier() ? " or earlier" : "");
+    List<UnknownInterval> unknownTimes = unknownWithin(period, history);
+    if (!period.getUncertain()) {
+      table.row(List.of(since, until(period), client, endReason(period).replace('_', ' ')));
+    } else if (unknownTimes.isEmpty()) {
+      table.row(List.of(since, until(period), "unknown", "-"));
+    } else {
+      // The rest of the period was not asked for, and may be certain.
+      table.row(
+          cells(
+              "unknown",
+              unknownTimes.stream().mapToLong(UnknownInterval::getFrom).min().orElseThrow(),
+              unknownTimes.stream().mapToLong(UnknownInterval::getUntil).max().orElseThrow()));
+    }
+    for (UnknownInterval unknown : unknownTimes) {
+      String when =
+          (unknown.getFrom() == unknown.getUntil()
+                  ? "at "
+                  : "from " + LeaseColumns.time(unknown.getFrom()) + " to ")
+              + LeaseColumns.time(unknown.getUntil());
+      table.detail(List.of("unknown " + when + ":", unknown.getDescription()));
     }
     if (period.getUncertain()) {
-      table.detail(List.of("last known holder " + client));
+      table.detail(
+          List.of("last known holder " + client, "from " + since, "until " + until(period)));
     }
     List<String> about =
         List.of(
             LeaseColumns.kind(period.getKind()) + " " + period.getLease(),
             "link " + LeaseFields.orDash(period.getHolder().getLink()));
     printHolder(period, about, table);
+  }
+
+  /** Returns the parts of the unknown intervals that lie in the period. */
+  private static List<UnknownInterval> unknownWithin(
+      HoldingPeriod period, LeaseHistoryResponse history) {
+    return history.getUnknownList().stream()
+        .map(
+            unknown ->
+                unknown.toBuilder()
+                    .setFrom(Math.max(unknown.getFrom(), period.getSince()))
+                    .setUntil(Math.min(unknown.getUntil(), end(period)))
+                    .build())
+        .filter(unknown -> unknown.getFrom() <= unknown.getUntil())
+        .toList();
   }
 
   /** Prints the leases that ended last, with the details once for those that share them. */

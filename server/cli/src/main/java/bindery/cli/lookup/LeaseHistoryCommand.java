@@ -1,6 +1,7 @@
 package bindery.cli.lookup;
 
 import bindery.base.Plural;
+import bindery.cli.print.FormatArguments;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -11,6 +12,7 @@ import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -57,12 +59,7 @@ final class LeaseHistoryCommand extends SearchCommand {
       description = "End of the range. Default: the last second that the feeders have confirmed.")
   private @Nullable String to;
 
-  @Option(
-      names = {"-o", "--output"},
-      paramLabel = "table|json",
-      defaultValue = "table",
-      description = "Output format. Default: ${DEFAULT-VALUE}.")
-  private ReportFormat format = ReportFormat.table;
+  @Mixin private FormatArguments output = new FormatArguments();
 
   LeaseHistoryCommand(Invocation invocation) {
     super(invocation);
@@ -79,7 +76,7 @@ final class LeaseHistoryCommand extends SearchCommand {
             .build();
     LeaseHistoryResponse history =
         request(true, (client, onProgress) -> client.history(request, onProgress));
-    switch (format) {
+    switch (output.format()) {
       case table -> {
         try (TableWriter table = table("FROM", "UNTIL", "CLIENT", "END")) {
           HistoryOutput.printTable(history, table);

@@ -29,12 +29,6 @@ abstract class LookupCommand extends BaseCommand {
 
   private final Invocation invocation;
 
-  /** Selects between output for people and for programs. */
-  enum ReportFormat {
-    table,
-    json
-  }
-
   interface Call<T> {
     T run(LookupClient client, Consumer<ScanProgress> onProgress)
         throws ApiException, InterruptedException;

@@ -2,6 +2,8 @@ package bindery.cli.lookup;
 
 import bindery.apiclient.LookupClient;
 import bindery.base.Plural;
+import bindery.cli.print.FormatArguments;
+import bindery.cli.print.OutputFormat;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
@@ -15,7 +17,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
+import picocli.CommandLine.Mixin;
 
 /** Implements {@code bindery relay list}, which prints relays and their last leasequeries. */
 @Command(
@@ -32,12 +34,7 @@ import picocli.CommandLine.Option;
       "Example: bindery relay list --server n1"
     })
 final class RelayListCommand extends LookupCommand {
-  @Option(
-      names = {"-o", "--output"},
-      paramLabel = "table|json",
-      defaultValue = "table",
-      description = "Output format. Default: ${DEFAULT-VALUE}.")
-  private ReportFormat format = ReportFormat.table;
+  @Mixin private FormatArguments output = new FormatArguments();
 
   RelayListCommand(Invocation invocation) {
     super(invocation);
@@ -46,7 +43,7 @@ final class RelayListCommand extends LookupCommand {
   @Override
   ExitCode run() throws CommandException, InterruptedException {
     ListRelaysResponse response = request(true, LookupClient::listRelays);
-    switch (format) {
+    switch (output.format()) {
       case table -> printTables(response);
       case json -> printJson(response);
     }
@@ -54,14 +51,14 @@ final class RelayListCommand extends LookupCommand {
     if (response.getLastQueriesCount() == 0 && response.getUnreachableNodesCount() == 0) {
       printMessage("no leasequery has ended since the nodes started");
     }
-    if (format == ReportFormat.table && response.getBindings() > 0) {
+    if (output.format() == OutputFormat.table && response.getBindings() > 0) {
       printMessage(
           "relay data is stored for "
               + response.getBindingsWithRelayData()
               + " of "
               + Plural.of(response.getBindings(), "binding")
               + (response.getBindingsWithRelayData() < response.getBindings()
-                  ? "; routers get no next hop for the others (Kea: store-extended-info, from each client's next renewal)"
+                  ? "; the others have a next hop only if the client also has a leased address (Kea: store-extended-info, from each client's next renewal)"
                   : ""));
     }
     printWarnings(response.getSummary());

@@ -148,6 +148,7 @@ final class LookupCommandsTest {
     assertThat(run.exit()).as(run.err()).isZero();
     assertThat(run.err())
         .contains("relay data is stored for 0 of 60 bindings")
+        .contains("a next hop only if the client also has a leased address")
         .doesNotContain("came through a relay");
   }
 
@@ -344,6 +345,26 @@ final class LookupCommandsTest {
     CommandRun uncertain = run("lease", "history", "2001:db8::1");
     assertThat(uncertain.exit()).isEqualTo(6);
     assertThat(uncertain.out()).contains("last known holder " + LEASE.getHolder().getClient());
+  }
+
+  @Test
+  void history_atAnUnknownSecond_rowSpansOnlyThatSecond() {
+    history =
+        LeaseHistoryResponse.newBuilder()
+            .addPeriods(
+                HoldingPeriod.newBuilder()
+                    .setHolder(LEASE.getHolder())
+                    .setSince(TIME + 20)
+                    .setUntil(TIME + 40)
+                    .setUncertain(true))
+            .addUnknown(unknown(30, 30, "a gap"))
+            .build();
+
+    CommandRun run = run("lease", "history", "2001:db8::1");
+
+    assertThat(run.out().replace("2026-03-17T14:00:", "").replaceAll(" +", " "))
+        .contains("\n30Z 30Z unknown -\n")
+        .contains("last known holder " + LEASE.getHolder().getClient() + " from 20Z until 40Z");
   }
 
   @Test
