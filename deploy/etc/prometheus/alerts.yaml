@@ -88,7 +88,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the 99th percentile of commit latency on {{ $labels.instance }} is {{ $value }} s"
+          summary: "the 99th percentile of commit latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderycommitslow
       # More than 0.1 writes per second fail, or have an unknown outcome.
       - alert: BinderyProposalsFail
@@ -106,7 +106,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} has taken no Raft snapshot for {{ $value }} s"
+          summary: "{{ $labels.instance }} has taken no Raft snapshot for {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderysnapshotold
       # A node's Raft log is larger than 4 GB.
       - alert: BinderyLogLarge
@@ -115,7 +115,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the Raft log of {{ $labels.instance }} has grown to {{ $value }} bytes"
+          summary: "the Raft log of {{ $labels.instance }} has grown to {{ $value | humanize }}B"
           runbook: docs/monitor.md#binderyloglarge
       # A disk is slow, fails writes or is low on space.
       - alert: BinderyDiskFault
@@ -156,7 +156,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "RocksDB compaction on {{ $labels.instance }} is {{ $value }} bytes behind"
+          summary: "RocksDB compaction on {{ $labels.instance }} is {{ $value | humanize }}B behind"
           runbook: docs/monitor.md#binderycompactionbehind
       # A node's clock differs from the members' median by 2 s or more.
       - alert: BinderyClockOff
@@ -165,7 +165,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the clock of {{ $labels.instance }} differs from the median of the members' clocks by {{ $value }} s"
+          summary: "the clock of {{ $labels.instance }} differs from the median of the members' clocks by {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderyclockoff
       # The nodes' clocks have jumped ahead of a DHCPv6 server's clock.
       - alert: BinderyClockJumped
@@ -301,7 +301,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "the 99th percentile of feed acknowledgement latency on {{ $labels.instance }} is {{ $value }} s"
+          summary: "the 99th percentile of feed acknowledgement latency on {{ $labels.instance }} is {{ $value | humanizeDuration }}"
           runbook: docs/monitor.md#binderyfeedslow
       # A node withheld an answer in the last 5 minutes. It fires only if that recurs for more than 5 minutes, so a short first resync does not fire it.
       - alert: BinderyAnswersWithheld
@@ -462,7 +462,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "relay {{ $labels.instance }} has no route to {{ $value }} delegated prefixes"
+          summary: "relay {{ $labels.instance }} has no route to {{ $value | printf `%.0f` }} delegated prefixes"
           runbook: docs/monitor.md#binderyprefixeswithoutroute
       # A Linux relay's service is down, gets no answer, or cannot change routes.
       - alert: BinderyRoutesNotUpdated
@@ -480,7 +480,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "relay {{ $labels.instance }} keeps {{ $value }} routes that its server no longer reports"
+          summary: "relay {{ $labels.instance }} keeps {{ $value | printf `%.0f` }} routes that its server no longer reports"
           runbook: docs/monitor.md#binderyroutesheldback
   # For bindery-backup.service, whose result the node exporter reads from a file.
   - name: bindery-backup

@@ -104,7 +104,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }
             exp_annotations:
-              summary: "a has taken no Raft snapshot for 4000 s"
+              summary: "a has taken no Raft snapshot for 1h 6m 40s"
               runbook: docs/monitor.md#binderysnapshotold
   - name: BinderyLogLarge
     interval: 1m
@@ -118,7 +118,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }
             exp_annotations:
-              summary: "the Raft log of a has grown to 5e+09 bytes"
+              summary: "the Raft log of a has grown to 5GB"
               runbook: docs/monitor.md#binderyloglarge
   - name: BinderyDiskFault
     interval: 1m
@@ -174,7 +174,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }
             exp_annotations:
-              summary: "RocksDB compaction on a is 4e+10 bytes behind"
+              summary: "RocksDB compaction on a is 40GB behind"
               runbook: docs/monitor.md#binderycompactionbehind
   - name: BinderyClockOff
     interval: 1m
@@ -188,7 +188,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }
             exp_annotations:
-              summary: "the clock of a differs from the median of the members' clocks by 3 s"
+              summary: "the clock of a differs from the median of the members' clocks by 3s"
               runbook: docs/monitor.md#binderyclockoff
   - name: BinderySourceDisconnected
     interval: 1m
@@ -410,7 +410,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: a, severity: warning }
             exp_annotations:
-              summary: "the 99th percentile of feed acknowledgement latency on a is 5 s"
+              summary: "the 99th percentile of feed acknowledgement latency on a is 5s"
               runbook: docs/monitor.md#binderyfeedslow
   - name: BinderyAnswersWithheld
     interval: 1m

@@ -73,7 +73,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: bindery, instance: n1, severity: warning }
             exp_annotations:
-              summary: the 99th percentile of commit latency on n1 is 0.99 s
+              summary: the 99th percentile of commit latency on n1 is 990ms
               runbook: docs/monitor.md#binderycommitslow
   - name: relays without any route, without some routes, healthy, and without a server
     interval: 30s
