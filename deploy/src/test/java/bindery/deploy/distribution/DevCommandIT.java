@@ -65,6 +65,13 @@ final class DevCommandIT {
           .contains("n1 (process " + pid + ") exited with code 0")
           .contains("to restart it: " + program.binDirectory().resolve("bindery") + " node ");
       assertThat(directory.resolve("n1/log")).content().contains("\"formattedMessage\"");
+
+      String config = directory.resolve("n1/bindery.yaml").toString();
+      try (RestartableProcess restarted =
+          program.start(directory.resolve("n1.log"), Map.of(), "node", "--config", config)) {
+        restarted.awaitLog("event=serving");
+        assertThat(directory.resolve("n1/pid")).hasContent(String.valueOf(restarted.pid()));
+      }
     } finally {
       dev.stop(); // SIGKILL would leave the node running
     }
