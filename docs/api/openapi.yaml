@@ -111,7 +111,9 @@ components:
     q:
       name: q
       in: query
-      description: A whole address, prefix, DUID, MAC address, line identifier or host name. Every possible reading is searched.
+      description: |
+        A whole address, prefix, DUID, MAC address, line identifier or host name. Every possible reading is searched.
+        For the history, it can include the time, or be a log line with one IPv6 address and one time.
       schema: {type: string}
     remote_id:
       name: remote_id

@@ -140,10 +140,11 @@ final class FirstRunIT {
     queryAsRouter("127.0.0.3", 2, EAST);
     String url = "http://127.0.0.1:" + Ports.of(basePort, 2).http() + "/";
     try (BrowserTab tab = BrowserTab.open(directory.resolve("browser"), url)) {
-      tab.setScreen(1_200, /* isDark= */ false);
-
-      tab.awaitText("#state", "Cluster degraded", "2 of 3");
+      tab.awaitText("#state", "Cluster degraded", "2 of 3", "Not arriving", "Only imports");
       tab.awaitText("#queries", EAST, WEST, CAMPUS, "answered", "3,516");
+      checkPhone(tab);
+      tab.setScreen(1_280, /* isDark= */ false);
+      assertThat(tab.text("#totals")).containsPattern("Leader\\s+n[23]");
       tab.awaitTrue(
           "document.getElementById('queries').getBoundingClientRect().bottom < innerHeight");
       tab.awaitText("#sources tbody tr", "kea", "imported", "No feeder is running.");
@@ -157,7 +158,42 @@ final class FirstRunIT {
       tab.awaitText("#search-status", "leases for", CAMPUS);
       tab.awaitText("#search-results", "campus", "2001:db8:cc::1");
       tab.awaitTrue("document.getElementById('search-title').getBoundingClientRect().top >= 0");
+
+      tab.evaluate("history.back()");
+      tab.awaitTrue("!document.querySelector('#search table')");
+      checkFilters(tab);
+      checkLargeRelay(tab);
       assertThat(tab.errors()).isEmpty();
     }
+  }
+
+  private static void checkPhone(BrowserTab tab) throws Exception {
+    tab.setScreen(360, /* isDark= */ false);
+    tab.awaitTrue("innerWidth == 360");
+    tab.screenshot(Path.of("target", "console-first-360.png"), "#answers");
+    tab.awaitTrue("document.getElementById('totals').getBoundingClientRect().bottom < 560");
+    tab.awaitTrue(
+        "[...document.querySelectorAll('nav a')].every(a => Math.min(a.offsetWidth, a.offsetHeight) >= 44)");
+    assertThat(tab.text("#search-hint")).contains("MAC", "time");
+  }
+
+  private static void checkFilters(BrowserTab tab) throws Exception {
+    tab.type("#relays input", "00:03:00:01:02:00:5E:10:00:01");
+    assertThat(tab.text("#relays .content")).contains(EAST).doesNotContain(WEST);
+    for (String shown : List.of("3,516", tab.text("#queries time"), "n2, TCP")) {
+      tab.type("#queries input", shown);
+      assertThat(tab.text("#queries table")).contains(shown);
+    }
+  }
+
+  private static void checkLargeRelay(BrowserTab tab) throws Exception {
+    tab.type("#relays input", WEST);
+    tab.evaluate("document.querySelector('#relays a').click()");
+    tab.awaitText("#search-status", "The first 1,000 leases", "Show up to 10,000");
+
+    tab.evaluate("document.querySelector('#search-status button').click()");
+
+    tab.awaitTrue("document.querySelectorAll('#search-results tbody tr').length > 1000");
+    assertThat(tab.text("#search-status")).contains("leases for").doesNotContain("The first");
   }
 }

@@ -7,6 +7,7 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.Ports;
+import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.monitoring.BrowserTab;
 import bindery.deploy.testbed.process.RestartableProcess;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -24,8 +25,13 @@ import java.util.Locale;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Tests the jobs of a help desk and an abuse desk, in Chromium and on the command line. Anna has
@@ -33,10 +39,13 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>With {@code -Dpages.write=true}, it also writes the manual's picture of the console.
  */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 final class HelpDeskIT {
   private static final String PREFIX = "3fff:0:0:100::/56";
   private static final Router ANNA = new Router("02:00:5e:00:53:07", "fritz-7", "ge-0/0/7");
   private static final Router BEN = new Router("02:00:5e:00:53:09", "gateway-9", "ge-0/0/9");
+  private static final Router CARL = new Router("02:00:5e:00:53:0a", "router-10", "ge-0/0/10");
+  private static final String ADDRESS = "3fff:0:0:1ab::5";
   private static final String HEADER =
       "address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,"
           + "fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context\n";
@@ -48,6 +57,7 @@ final class HelpDeskIT {
   private static BrowserTab tab;
   private static Instant abuse;
   private static Instant handover;
+  private static Instant benOnline;
 
   private record Router(String mac, String hostname, String line) {
     String duid() {
@@ -92,12 +102,13 @@ final class HelpDeskIT {
             .node(1)
             .startFeeder("kea1", "kea-csv", file.toString(), "--follow", "--source=kea1");
     awaitExitCode(4, "lease", "history", "2001:db8:a::77", "--at=now");
-    abuse = Instant.now();
-    Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     tab =
         BrowserTab.open(
             directory.resolve("browser"), "http://127.0.0.1:" + cluster.node(1).httpPort() + "/");
     tab.saveDownloadsIn(directory);
+    tab.awaitText("#totals", "None yet", "1 of 1 source connected"); // heartbeats are no leases
+    abuse = Instant.now();
+    Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     awaitExitCode(0, "lease", "history", PREFIX, "--at=2s ago");
     // The release and the next grant must fall into one minute.
     handover =
@@ -107,11 +118,12 @@ final class HelpDeskIT {
                 Instant::now,
                 now -> now.getEpochSecond() % 60 > 1 && now.getEpochSecond() % 60 < 55);
     Files.writeString(file, ANNA.row(abuse.getEpochSecond(), 0), StandardOpenOption.APPEND);
-    Instant granted = handover.plusSeconds(4);
     awaitExitCode(4, "lease", "find", PREFIX);
+    Instant granted = Instant.now().plusSeconds(3);
     await().atMost(Cluster.TIMEOUT).until(() -> Instant.now().isAfter(granted));
     Files.writeString(file, BEN.row(granted.getEpochSecond(), 7_200), StandardOpenOption.APPEND);
     awaitExitCode(0, "lease", "find", BEN.hostname());
+    benOnline = Instant.now();
     tab.awaitText("#state", "Cluster healthy");
   }
 
@@ -136,16 +148,52 @@ final class HelpDeskIT {
 
   private static void search(String kind, String value) throws Exception {
     tab.evaluate("document.getElementById('search-key').value = '" + kind + "'");
+    tab.evaluate("document.getElementById('search-key').dispatchEvent(new Event('change'))");
     tab.type("#search-value", value);
     tab.pressEnter();
   }
 
+  private static void showTimes(String from, String to) throws Exception {
+    tab.type("#timeline-to", to);
+    tab.type("#timeline-from", from);
+    tab.pressEnter();
+  }
+
+  private static void click(String selector) throws Exception {
+    tab.evaluate("document.querySelector('" + selector + "').click()");
+  }
+
+  private static String utc(Instant time, String format) {
+    return DateTimeFormatter.ofPattern(format, Locale.US).format(time.atOffset(ZoneOffset.UTC));
+  }
+
+  private static String second(Instant time) {
+    return utc(time, "yyyy-MM-dd HH:mm:ss 'UTC'");
+  }
+
+  // Returns the DUIDs and addresses that continue on the next line inside a group of digits.
+  private static final String BROKEN_IDS_SCRIPT =
+      """
+      [...document.querySelectorAll("#search td .id")].filter((id) => {
+        const rows = [...id.childNodes].flatMap((node) => [...node.textContent].map((_, at) => {
+          const range = new Range();
+          range.setStart(node, at);
+          range.setEnd(node, at + 1);
+          return [...range.getClientRects()].at(-1).top;
+        }));
+        const text = id.textContent;
+        return /^[\\da-f:/]+$/.test(text)
+          && rows.some((top, at) => top > rows[at - 1] && text[at - 1] !== ":");
+      }).map((id) => id.textContent).join()\
+      """;
+
   private static void checkScreens(String job) throws Exception {
-    for (int width : new int[] {360, 1_200}) {
+    for (int width : new int[] {360, 980, 1_280}) {
       tab.setScreen(width, /* isDark= */ false);
       tab.awaitTrue("innerWidth == " + width);
       tab.awaitTrue(
           "[...document.querySelectorAll('html, :has(> table)')].every(box => box.scrollWidth <= box.clientWidth)");
+      assertThat(tab.evaluate(BROKEN_IDS_SCRIPT)).as("width %d", width).isEmpty();
       tab.screenshot(Path.of("target", "console-" + job + "-" + width + ".png"), "#search");
     }
     assertThat(tab.errors()).isEmpty();
@@ -153,7 +201,7 @@ final class HelpDeskIT {
 
   /** Saves the result of an area of the page, and returns the XML of its sheet. */
   private static String save(String area, String name) throws Exception {
-    tab.evaluate("document.querySelector('" + area + " .actions :last-child').click()");
+    click(area + " .actions button:last-child");
     Path file = directory.resolve(name);
     await().atMost(Cluster.TIMEOUT).until(() -> Files.exists(file) && Files.size(file) > 0);
     try (ZipFile zip = new ZipFile(file.toFile())) {
@@ -193,8 +241,8 @@ final class HelpDeskIT {
   @Test
   void partOfAValueOrARelay_findsTheCurrentLeases() throws Exception {
     search("GATEW");
-    tab.awaitText("#search-status", "for GATEW (as", "as a part of a value");
-    tab.evaluate("document.querySelector('#search-status button').click()");
+    tab.awaitText("#search-status", "for GATEW (as", "in lines, host names and MACs");
+    click("#search-status button");
 
     tab.awaitText("#search-status", "1 lease for a line, host name or MAC address that contains");
     assertThat(tab.text("#search-results")).contains(PREFIX, BEN.line());
@@ -262,7 +310,7 @@ final class HelpDeskIT {
 
     tab.awaitText("#search-status", "No current lease for MAC address " + ANNA.mac() + ".");
     assertThat(tab.text("#search-results")).contains(PREFIX, ANNA.line(), "released");
-    tab.evaluate("document.querySelector('#search-status button').click()");
+    click("#search-status button");
     tab.awaitText("#timeline-table", PREFIX, "no lease");
     assertThat(tab.text("#search")).doesNotContain(BEN.duid());
     checkScreens("offline");
@@ -278,13 +326,14 @@ final class HelpDeskIT {
 
   @Test
   void abuseReport_withoutSeconds_namesBothHoldersOfThatMinute() throws Exception {
-    String minute =
-        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm", Locale.US)
-            .format(handover.atOffset(ZoneOffset.UTC));
+    String minute = utc(handover, "yyyy-MM-dd HH:mm");
     search("3fff:0:0:1ab::5 " + minute + " UTC");
 
     tab.awaitText(
-        "#timeline-status", "it was held by " + ANNA.duid() + " and " + BEN.duid(), "exact second");
+        "#timeline-status",
+        "held by " + ANNA.duid() + " from ",
+        "by " + BEN.duid() + " from ",
+        "exact second");
     checkScreens("minute");
     assertThat(save("#timeline-status", "bindery-history.xlsx"))
         .contains(
@@ -321,5 +370,197 @@ final class HelpDeskIT {
     assertThat(save("#timeline-status", "bindery-history.xlsx"))
         .contains(ANNA.duid())
         .doesNotContain(BEN.duid());
+  }
+
+  private static String withTimes(String form) {
+    return form.replace("LOGGED", utc(abuse, "dd/MMM/yyyy:HH:mm:ss Z"))
+        .replace("TYPED", second(abuse))
+        .replace("LATER", second(benOnline));
+  }
+
+  // PastedTextTest has many more forms.
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          www.example.com:443 3fff:0:0:1ab::5 - - [LOGGED] "GET / HTTP/1.1" 200 1 | true
+          TYPED sshd[7]: Failed password for root from 3fff:0:0:1ab::5 port 22    | true
+          3fff:0:0:1ab::5, TYPED                                                  | true
+          02:00:5e:00:53:09 LATER                                                 | false
+          ge-0/0/9 at LATER                                                       | false
+          """)
+  void valueWithATime_namesTheHolderOfThatTime_inEveryInterface(String form, boolean isAnna)
+      throws Exception {
+    String text = withTimes(form);
+    String holder = (isAnna ? ANNA : BEN).duid();
+    String other = (isAnna ? BEN : ANNA).duid();
+
+    search(text);
+    tab.awaitText("#timeline-table", holder);
+    assertThat(tab.text("#search")).doesNotContain(other);
+    assertThat(cluster.runInProcess("lease", "history", text).out())
+        .contains(holder)
+        .doesNotContain(other);
+    assertThat(api().get(200, "history", "q=" + text).get("sole_holder").asText())
+        .isEqualTo(holder);
+
+    CommandResult current = cluster.runInProcess("lease", "find", text);
+    assertThat(current.exitCode()).isEqualTo(2);
+    assertThat(current.err()).contains("bindery lease history");
+    assertThat(api().get(400, "leases", "q=" + text).get("message").asText())
+        .contains("/api/v1/history");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          192.0.2.7 TYPED                                      | 192.0.2.7 is an IPv4 address
+          192.0.2.7 - - [LOGGED] "GET / HTTP/1.1" 200 1        | 192.0.2.7 is an IPv4 address
+          ::ffff:192.0.2.7 - - [LOGGED] "GET / HTTP/1.1" 200 1 | 192.0.2.7 is an IPv4 address
+          TYPED SRC=3fff:0:0:1ab::5 DST=2001:db8::80           | one IPv6 address and one time
+          3fff:0:0:1ab::5 TYPED, LATER                         | one IPv6 address and one time
+          Jan 5 20:15:18 mx sshd[7]: from 3fff:0:0:1ab::5      | has no year
+          ''                                                   | (expected an address
+          """)
+  void unclearValue_isRefused_inEveryInterface(String form, String message) throws Exception {
+    String text = withTimes(form);
+
+    search(text);
+    tab.awaitText("#search", message);
+    assertThat(tab.text("#search")).doesNotContain(BEN.duid(), "did you mean");
+    for (String command : List.of("find", "history")) {
+      CommandResult result = cluster.runInProcess("lease", command, text);
+      assertThat(result.exitCode()).isEqualTo(2);
+      assertThat(result.err()).contains(message);
+    }
+    assertThat(api().get(400, "history", "q=" + text).get("message").asText()).contains(message);
+  }
+
+  @Test
+  void longText_isReadToItsEnd_orRefused() throws Exception {
+    search("word ".repeat(100) + ADDRESS + " " + second(abuse));
+    tab.awaitText("#timeline-status", "it was held by " + ANNA.duid());
+
+    search("word ".repeat(1_000));
+    tab.awaitText("#search-status", "enter only the address and the time");
+  }
+
+  @Test
+  void timeWithAVacantPart_showsEachHoldersOwnTimes() throws Exception {
+    Instant start = handover.minusSeconds(1);
+    JsonNode timeline =
+        api()
+            .get(200, "history", "q=" + ADDRESS, "from=" + second(start), "to=" + second(benOnline))
+            .get("timeline");
+    assertThat(timeline.findValuesAsText("type")).containsExactly("held", "nobody", "held");
+    Instant released = Instant.parse(timeline.get(0).get("until").asText());
+
+    search(ADDRESS);
+    tab.awaitText("#timeline-table", "still held");
+    showTimes(second(start), second(benOnline));
+
+    tab.awaitText(
+        "#timeline-status",
+        "held by %s from %s to %s"
+            .formatted(ANNA.duid(), utc(start, "HH:mm:ss"), utc(released, "HH:mm:ss")),
+        "Otherwise nobody held it");
+  }
+
+  @Test
+  void backAndHeaderLinks_keepTheUrlAndTheScreenTogether() throws Exception {
+    tab.evaluate("location.hash = ''");
+    search(BEN.hostname());
+    tab.awaitText("#timeline-table", "still held");
+    search(ANNA.hostname());
+    tab.awaitText("#search-status", "No current lease for host name fritz-7.");
+
+    click("nav a[href=\"#events\"]");
+    assertThat(tab.evaluate("location.hash")).startsWith("#find=fritz-7");
+    assertThat(tab.evaluate("document.activeElement.id")).isEqualTo("events");
+
+    tab.evaluate("history.back()");
+    tab.awaitText("#search-status", "1 lease for host name gateway-9.");
+    tab.evaluate("history.back()");
+    tab.awaitTrue("location.hash == '' && document.getElementById('search-value').value == ''");
+    assertThat(tab.text("#search")).doesNotContain(PREFIX);
+  }
+
+  /** Reloads the page, and returns the times in its form. */
+  private static String timesAfterReload() throws Exception {
+    tab.evaluate("window.isOldPage = true; location.reload(); 0");
+    tab.awaitTrue("!window.isOldPage && !!document.querySelector('#timeline-table table')");
+    return tab.evaluate(
+        "[...document.querySelectorAll('#timeline-form input')].map(it => it.value).join('|')");
+  }
+
+  @Test
+  void sharedUrl_hasTheTimesOfTheForm() throws Exception {
+    String minute = utc(abuse, "yyyy-MM-dd HH:mm 'UTC'");
+    search(ADDRESS + " " + minute);
+    tab.awaitText("#timeline-table", ANNA.duid());
+    assertThat(timesAfterReload()).isEqualTo(minute + "|");
+
+    showTimes("", "");
+    assertThat(timesAfterReload()).isEqualTo("|");
+    showTimes("", second(abuse));
+    assertThat(timesAfterReload()).isEqualTo("|" + second(abuse));
+    showTimes("2 hours ago", "");
+    tab.awaitText("#timeline-status", "the holder is unknown");
+    assertThat(timesAfterReload()).endsWith(" UTC|");
+  }
+
+  @Test
+  void failedSaves_showOneError_untilASaveSucceeds() throws Exception {
+    search(BEN.mac());
+    tab.awaitText("#timeline-table", "still held");
+    tab.evaluate("window.realFetch = fetch; window.fetch = () => Promise.reject(new Error())");
+    try {
+      for (int i = 0; i < 2; i++) {
+        click("#search-status .actions button:last-child");
+        tab.awaitTrue("!document.querySelector('#search-status button:disabled')");
+      }
+    } finally {
+      tab.evaluate("window.fetch = window.realFetch");
+    }
+    assertThat(tab.text("#search-status")).containsOnlyOnce("Error: cannot connect");
+
+    assertThat(save("#search-status", "bindery-leases.xlsx")).contains(BEN.duid());
+    assertThat(tab.text("#search-status")).doesNotContain("Error", "has changed");
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 1) // takes the prefix from Ben
+  void save_afterThePrefixWentToAnotherClient_showsTheRowsOfTheFile() throws Exception {
+    search(PREFIX);
+    tab.awaitText("#search-results", BEN.duid());
+    await().until(() -> Instant.now().getEpochSecond() > benOnline.getEpochSecond());
+    Files.writeString(
+        directory.resolve("leases.csv"),
+        CARL.row(Instant.now().getEpochSecond(), 7_200),
+        StandardOpenOption.APPEND);
+    awaitExitCode(0, "lease", "find", CARL.hostname());
+
+    String sheet = save("#search-status", "bindery-leases.xlsx");
+
+    assertThat(sheet).contains(CARL.duid()).doesNotContain(BEN.duid());
+    assertThat(tab.text("#search-results")).contains(CARL.duid()).doesNotContain(BEN.duid());
+    assertThat(tab.text("#search-status")).contains("has changed");
+    assertThat(sheet).contains(tab.text("#search-status time").replace(' ', 'T') + "Z");
+    tab.awaitText("#timeline-table", CARL.duid());
+  }
+
+  @Test
+  @Order(Order.DEFAULT + 2) // an import makes every vacant time unknown
+  void secondSource_isCountedInTheBanner_andLeavesAPastHolderCertain() throws Exception {
+    tab.awaitText("#totals", "Arriving", "1 of 1 source connected");
+
+    cluster.feed(1, JsonPutLines.of(1, 1));
+
+    search(ADDRESS + ", " + second(abuse));
+    tab.awaitText("#timeline-status", "it was held by " + ANNA.duid());
+    tab.awaitText("#totals", "Arriving", "1 of 2 sources connected");
   }
 }

@@ -158,11 +158,14 @@ final class LookupLoad implements AutoCloseable {
     return URI.create("http://" + node().httpAddress() + path);
   }
 
+  /** Returns the last line of the reply. */
   JsonNode get(String path) throws IOException {
     URLConnection connection = url(path).toURL().openConnection(Proxy.NO_PROXY);
     connection.setReadTimeout((int) Cluster.TIMEOUT.toMillis());
     try (InputStream in = connection.getInputStream()) {
-      return new ObjectMapper().readTree(in);
+      List<JsonNode> lines =
+          new ObjectMapper().readerFor(JsonNode.class).<JsonNode>readValues(in).readAll();
+      return lines.get(lines.size() - 1);
     }
   }
 

@@ -345,6 +345,7 @@ final class MonitoringIT {
         .contains("no connection", ", can cost routes]");
     tab.awaitText(
         "#state", "Cluster unavailable", "Not ready", "Unknown", "check the process and the log");
+    tab.awaitText("#totals", "Leader\nNone");
     tab.awaitText("#sources", "unknown");
     assertThat(tab.text("#sources")).doesNotContain("ago");
     tab.awaitText("#members", "1 of 3 voters reachable, 2 required");

@@ -21,6 +21,7 @@ import bindery.deploy.testbed.process.SystemCommands;
 import bindery.deploy.testbed.router.Router;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -145,7 +146,21 @@ final class RouterReplacementIT {
         console.awaitText("#problems .neutral", "new-relay-id");
         console.awaitText("#problems", ROUTER_ADDRESS, "query by link");
         console.awaitText("#queries .neutral", "empty");
+        checkSearchesWithATime(console);
       }
+    }
+
+    private void checkSearchesWithATime(BrowserTab console) throws Exception {
+      console.awaitText("#totals", "1 of 1 source connected");
+      Instant time = Instant.now();
+      console.type("#search-value", "line-7 " + time);
+      console.pressEnter();
+      console.awaitText("#timeline-status", "it had 3fff:a:");
+
+      String address = console.text("#timeline-table .lease").replace("/56", "5");
+      console.type("#search-value", time + " sshd[7]: Invalid user from " + address + " port 22");
+      console.pressEnter();
+      console.awaitText("#timeline-status", "held by " + DhcpClient.numberedDuid(7));
     }
 
     private RestartableProcess startService(String setting) throws IOException {

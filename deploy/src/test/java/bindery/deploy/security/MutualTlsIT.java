@@ -192,6 +192,13 @@ final class MutualTlsIT {
       tab.type("#search-value", JsonPutLines.DUID_FORMAT.formatted(7));
       tab.pressEnter();
       tab.awaitText("#search-results", "2001:db8:a::1007");
+
+      tab.type("#search-value", "2020-02-03T04:05:06Z sshd[7]: from 2001:db8:a::1007 port 22");
+      tab.pressEnter();
+      tab.awaitText("#timeline-status", "At 2020-02-03 04:05:06 UTC, the holder is unknown");
+      assertThat(tab.text("#search-results")).isEmpty();
+      tab.evaluate("history.back()");
+      tab.awaitText("#search-results", "2001:db8:a::1007");
     }
     cluster
         .node(1)

@@ -43,9 +43,13 @@ final class HttpApiQuery {
                         .formatted(name, String.join(", ", known)));
               }
               if (given.size() > 1 || given.get(0).isBlank()) {
+                SearchField key = keys.get(name);
                 throw new IllegalArgumentException(
-                    "the parameter %s is %s (expected one value)"
-                        .formatted(name, given.size() > 1 ? "repeated" : "empty"));
+                    "the parameter %s is %s (expected %s)"
+                        .formatted(
+                            name,
+                            given.size() > 1 ? "repeated" : "empty",
+                            given.size() > 1 || key == null ? "one value" : key.expected()));
               }
               values.put(name, given.get(0));
             });

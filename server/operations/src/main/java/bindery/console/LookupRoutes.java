@@ -26,9 +26,10 @@ import io.netty.util.NetUtil;
  * allows.
  *
  * <p>The query parameters are the fields of a request in lookup.proto. Each line of the response is
- * a response message in JSON, or {@code {"error": TEXT}}. A spreadsheet is a last line {@code
- * {"file": BASE64}}, so that it has the same errors. Closing the connection cancels the lookup.
- * Thread-safe.
+ * a response message in JSON, or {@code {"error": TEXT}}. If a searched text has a time, the error
+ * also has its value as {@code history}, and the time as {@code at}. A spreadsheet follows its
+ * result as a last line {@code {"file": BASE64}}, so that the page can show the same rows. Closing
+ * the connection cancels the lookup. Thread-safe.
  */
 public final class LookupRoutes {
   public static final String PREFIX = "/lookup/";
@@ -67,7 +68,9 @@ public final class LookupRoutes {
                       find,
                       caller,
                       WholeResult.ofLeases(
-                          found -> out.sendFile(file -> LeaseWorkbook.write(file, find, found))));
+                          found ->
+                              out.sendWithFile(
+                                  found, file -> LeaseWorkbook.write(file, find, found))));
         }
         case "history" -> {
           LeaseHistoryRequest history = parse(request, LeaseHistoryRequest.newBuilder()).build();
@@ -82,7 +85,8 @@ public final class LookupRoutes {
                       caller,
                       WholeResult.ofHistory(
                           found ->
-                              out.sendFile(file -> LeaseWorkbook.write(file, history, found))));
+                              out.sendWithFile(
+                                  found, file -> LeaseWorkbook.write(file, history, found))));
         }
         case "relays" -> {
           ListRelaysRequest relays = parse(request, ListRelaysRequest.newBuilder()).build();
@@ -104,7 +108,7 @@ public final class LookupRoutes {
             String via = request.path().endsWith("-spreadsheet") ? "http-spreadsheet" : "http";
             call.run(new LookupCaller(via, principal, peer, lines::isEnded), lines);
           } catch (LookupException e) {
-            lines.fail(String.valueOf(e.getMessage()));
+            lines.fail(e);
           }
         });
   }

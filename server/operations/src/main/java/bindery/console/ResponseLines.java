@@ -1,7 +1,9 @@
 package bindery.console;
 
 import bindery.http.StreamedPage;
+import bindery.lookup.LookupException;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -49,8 +51,9 @@ final class ResponseLines {
     writeIfAllowed(() -> JSON.appendTo(response, text));
   }
 
-  /** Sends a file in Base64 as the last line. */
-  void sendFile(FileContent content) {
+  /** Sends a whole result, and then its file in Base64 as the last line. */
+  void sendWithFile(Message result, FileContent content) {
+    send(result);
     writeIfAllowed(
         () -> {
           text.append("{\"file\":\"").flush();
@@ -62,13 +65,25 @@ final class ResponseLines {
   }
 
   private void writeIfAllowed(Line line) {
-    access.get().denial().ifPresentOrElse(this::fail, () -> write(line));
+    access.get().denial().ifPresentOrElse(denial -> fail(error(denial)), () -> write(line));
   }
 
   /** Sends an error as the last line. */
-  void fail(String message) {
-    write(() -> text.write(JsonNodeFactory.instance.objectNode().put("error", message).toString()));
+  void fail(LookupException failure) {
+    ObjectNode error = error(String.valueOf(failure.getMessage()));
+    failure
+        .historySearch()
+        .ifPresent(search -> error.put("history", search.value()).put("at", search.time()));
+    fail(error);
+  }
+
+  private void fail(ObjectNode error) {
+    write(() -> text.write(error.toString()));
     hasFailed = true;
+  }
+
+  private static ObjectNode error(String message) {
+    return JsonNodeFactory.instance.objectNode().put("error", message);
   }
 
   /** Returns true if nothing more can be sent, so that the lookup should stop. */

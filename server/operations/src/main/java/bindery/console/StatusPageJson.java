@@ -5,6 +5,7 @@ import bindery.admin.StatusResponseFactory;
 import bindery.admin.health.HealthCheck;
 import bindery.base.Quorum;
 import bindery.leasequery.stats.AnswerProgress;
+import bindery.log.v1.Feeder;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.HostPort;
@@ -31,7 +32,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -194,25 +194,21 @@ public final class StatusPageJson {
 
   private static void putSources(
       ObjectNode root, StatusResponse status, StoreView view, AccessDecision access) {
-    Set<String> longRunning =
-        view.sources().stream()
-            .filter(SourceMode::isLongRunning)
-            .map(Source::getName)
-            .collect(Collectors.toSet());
+    Map<String, Source> rows =
+        view.sources().stream().collect(Collectors.toMap(Source::getName, row -> row));
     ArrayNode sources = root.putArray("sources");
     for (SourceStatus source : status.getSourcesList()) {
-      long last = source.getLastItemMillis();
+      Source row = rows.getOrDefault(source.getName(), Source.getDefaultInstance());
       ObjectNode json =
           sources
               .addObject()
               .put("name", source.getName())
-              .put(
-                  "quiet_millis",
-                  last == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - last))
+              .put("quiet_millis", age(source.getLastItemMillis(), status))
+              .put("lease_millis", age(lastLeaseMillis(row), status))
               .put("heard_millis", source.hasHeardMillis() ? source.getHeardMillis() : -1)
               .put("silent", source.getSilent())
               .put("fed", source.getFed())
-              .put("long_running", longRunning.contains(source.getName()))
+              .put("long_running", SourceMode.isLongRunning(row))
               .put("disconnected", source.getDisconnected());
       if (source.hasLagMillis()) {
         json.put("lag_millis", source.getLagMillis());
@@ -233,6 +229,22 @@ public final class StatusPageJson {
             .put("guest_of", feeder.getGuestOf());
       }
     }
+  }
+
+  /** Returns -1 for the time 0, which means never. */
+  private static long age(long millis, StatusResponse status) {
+    return millis == 0 ? -1 : Math.max(0, status.getClusterTimeMillis() - millis);
+  }
+
+  // The last item of a source that follows its server is often only a heartbeat.
+  private static long lastLeaseMillis(Source source) {
+    if (!SourceMode.hasFollowingFeeder(source)) {
+      return source.getLastItemMillis();
+    }
+    return 1_000
+        * source.getFeedersList().stream()
+            .mapToLong(Feeder::getLastGrant)
+            .reduce(source.getLastGuestExchange(), Math::max);
   }
 
   private static void putSync(ObjectNode json, SyncProgress sync) {

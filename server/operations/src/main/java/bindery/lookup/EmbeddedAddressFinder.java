@@ -1,48 +1,57 @@
 package bindery.lookup;
 
-import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Finds an IPv6 address in text that was pasted from a ticket or a log. */
+/** Finds the distinct addresses in text that was pasted from a ticket or a log. */
 final class EmbeddedAddressFinder {
   // Abuse reports put brackets around separators, so that mail programs create no link.
   private static final Pattern DEFANGED = Pattern.compile("[\\[({](::?|\\.)[\\])}]");
   private static final Pattern REVERSE_NAME =
       Pattern.compile("(?i)((?:\\p{XDigit}\\.){32})ip6\\.arpa");
-  // Starts at a word, so that the end of a label such as "IPv6:" is not taken for a group.
-  private static final Pattern CANDIDATE = Pattern.compile("(?<!\\p{Alnum})[\\p{XDigit}:]{3,}+");
-  // MAC addresses, DUIDs and port numbers have only short groups.
-  private static final Pattern ONLY_IN_ADDRESS = Pattern.compile("::|\\p{XDigit}{3}");
+  // A whole word that starts like a unicast address, unlike a MAC address or a name in C++.
+  private static final Pattern IPV6 =
+      Pattern.compile(
+          "(?i)(?<!\\p{Alnum})(?:[23f]\\p{XDigit}{3}:[\\p{XDigit}:]++|::1)"
+              + "(?!\\p{Alnum}|\\.\\d+\\.\\d)(?:/(?:12[0-8]|1[01]\\d|\\d\\d?)\\b)?");
   private static final Pattern PORT = Pattern.compile(":\\d*$");
+  // Skips version numbers, such as Chrome/120.0.0.0 and rv:1.9.2.13.
+  private static final Pattern IPV4 =
+      Pattern.compile(
+          "(?i)(?<![\\w.]|\\w/|rv:)(?:\\d{1,3}(?:\\.\\d{1,3}){3}|::ffff(?::\\p{XDigit}{1,4}){2})(?!\\.?\\w)");
 
   private EmbeddedAddressFinder() {}
 
-  /** Returns the first address in the text. */
-  static Optional<Ipv6Address> find(String pasted) {
-    String text = DEFANGED.matcher(pasted).replaceAll("$1").replaceAll("(?i)%3a", ":");
-    Matcher name = REVERSE_NAME.matcher(text);
-    if (name.find()) {
-      String digits = new StringBuilder(name.group(1).replace(".", "")).reverse().toString();
-      return parse(digits.replaceAll("(.{4})(?!$)", "$1:"));
-    }
-    return CANDIDATE
-        .matcher(text)
+  /** Returns the IPv6 addresses and prefixes, except for IPv4-mapped ones. */
+  static List<String> ipv6(String pasted) {
+    return IPV6.matcher(decode(pasted))
         .results()
-        .map(MatchResult::group)
-        .filter(word -> ONLY_IN_ADDRESS.matcher(word).find())
-        .map(word -> word.replaceFirst("^:(?!:)", ""))
-        .flatMap(word -> parse(word).or(() -> parse(PORT.matcher(word).replaceFirst(""))).stream())
-        .findFirst();
+        .flatMap(word -> parse(word.group()).stream())
+        .map(found -> found.length() == 128 ? found.address().toString() : found.toString())
+        .distinct()
+        .toList();
   }
 
-  private static Optional<Ipv6Address> parse(String text) {
-    try {
-      return Optional.of(Ipv6Address.parse(text));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+  static List<String> ipv4(String pasted) {
+    return IPV4.matcher(decode(pasted)).results().map(MatchResult::group).distinct().toList();
+  }
+
+  private static String decode(String pasted) {
+    return REVERSE_NAME
+        .matcher(DEFANGED.matcher(pasted).replaceAll("$1").replaceAll("(?i)%3a", ":"))
+        .replaceAll(
+            name ->
+                new StringBuilder(name.group(1).replace(".", ""))
+                    .reverse()
+                    .toString()
+                    .replaceAll("(.{4})(?!$)", "$1:"));
+  }
+
+  private static Optional<Ipv6Prefix> parse(String word) {
+    return SearchKeyParser.findPrefix(word)
+        .or(() -> SearchKeyParser.findPrefix(PORT.matcher(word).replaceFirst("")));
   }
 }

@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -96,6 +97,10 @@ public final class LeaseLookup implements AutoCloseable {
         () -> leases.count() + last.size(),
         () -> {
           LeaseSearch search = parse(request);
+          Optional<ValueWithTime> timed = findTime(request, pacer);
+          if (timed.isPresent()) {
+            throw timed.get().refuseCurrentSearch();
+          }
           out.accept(
               LeasesResponse.newBuilder().addAllInterpretations(search.interpretations()).build());
           Found found =
@@ -145,6 +150,24 @@ public final class LeaseLookup implements AutoCloseable {
     try (StoreView view = context.views().get()) {
       return LeaseSearch.plan(keys, view.search(() -> {}), request.hasAny());
     }
+  }
+
+  private Optional<ValueWithTime> findTime(FindLeasesRequest request, ScanPacer pacer) {
+    return ValueWithTime.find(request.getAny(), value -> isStored(value, pacer));
+  }
+
+  private boolean isStored(String value, ScanPacer pacer) {
+    LeaseSearch search = parse(FindLeasesRequest.newBuilder().setAny(value).build());
+    return read(
+        limits.scans,
+        search.needsScan(),
+        pacer,
+        snapshot -> {
+          SearchMatches current =
+              search.visit(snapshot.view().search(pacer::onRow), (binding, lease) -> false);
+          return !current.isEmpty()
+              || !wholeHistory(search, current, snapshot, pacer).matches().isEmpty();
+        });
   }
 
   private LeaseSearch.History wholeHistory(
@@ -251,6 +274,13 @@ public final class LeaseLookup implements AutoCloseable {
               request.hasSearch()
                   ? parse(request.getSearch())
                   : LeaseSearch.ofAddress(SearchKeyParser.parseAddress(request.getAddress()));
+          Optional<ValueWithTime> timed = findTime(request.getSearch(), pacer);
+          if (timed.isPresent()) {
+            // A second lookup, because the audit log may have cut the address off a long text.
+            pacer.releaseMemory();
+            history(timed.get().applyTo(request), caller, out);
+            return;
+          }
           HistoryReport.Result result = confirmedHistory(request, search, pacer);
           LeaseHistoryResponse.Builder history = result.response();
           missingRelayData.addTo(

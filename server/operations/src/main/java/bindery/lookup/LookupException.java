@@ -1,5 +1,6 @@
 package bindery.lookup;
 
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ public final class LookupException extends RuntimeException {
   }
 
   private final Kind kind;
+  private @Nullable ValueWithTime historySearch;
 
   LookupException(Kind kind, String message) {
     this(kind, message, null);
@@ -31,6 +33,12 @@ public final class LookupException extends RuntimeException {
 
   static LookupException invalid(String message) {
     return new LookupException(Kind.INVALID, message);
+  }
+
+  static LookupException needsHistory(String message, ValueWithTime search) {
+    LookupException refusal = invalid(message);
+    refusal.historySearch = search;
+    return refusal;
   }
 
   static LookupException busy(String reason) {
@@ -53,5 +61,10 @@ public final class LookupException extends RuntimeException {
 
   public Kind kind() {
     return kind;
+  }
+
+  /** Returns what to ask the history, if a search was refused because its text has a time. */
+  public Optional<ValueWithTime> historySearch() {
+    return Optional.ofNullable(historySearch);
   }
 }

@@ -44,7 +44,12 @@ record LookupQuestion(String subject, String time, String certainty, LookupSumma
     if (history.getUnknownCount() == 0 && !history.getSummary().getTruncated()) {
       long clients =
           periods.stream().map(period -> period.getHolder().getClient()).distinct().count();
-      return clients > 1 ? "certain, but " + clients + " clients are listed" : "certain";
+      if (clients > 1) {
+        return "certain, but " + clients + " clients are listed";
+      }
+      return clients == 1 && history.getVacantCount() > 0
+          ? "certain, but there was no lease for a part of this time"
+          : "certain";
     }
     return history.getVacantCount() == 0 && periods.stream().allMatch(HoldingPeriod::getUncertain)
         ? "unknown"

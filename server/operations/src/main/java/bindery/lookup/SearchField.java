@@ -180,6 +180,18 @@ public enum SearchField {
     return noun;
   }
 
+  /** Says what to enter, for error messages. */
+  public String expected() {
+    return switch (this) {
+      case ANY -> "an address, prefix, DUID, MAC address, line identifier or host name";
+      case VALUE -> "an address, prefix, DUID or MAC address";
+      case REMOTE_ID, INTERFACE_ID, SUBSCRIBER_ID -> "text or hexadecimal digits";
+      case HOSTNAME -> "a whole name or its first label";
+      case MATCH -> "a part of a line identifier, host name or MAC address";
+      case RELAY -> "a relay-ID or link-address";
+    };
+  }
+
   /** Returns true if the field names one subscriber exactly, as a search of the history must. */
   public boolean isExact() {
     return this != MATCH && this != RELAY;

@@ -33,7 +33,8 @@ final class SearchKeyParser {
   private static final Ipv6Prefix IPV4_MAPPED = Ipv6Prefix.parse("::ffff:0:0/96");
   // An address as it appears in logs and in the output of ip.
   private static final Pattern BRACKETED = Pattern.compile("\\[(.*)](:\\d+)?");
-  private static final Pattern ADDRESS = Pattern.compile("([^%/]+)(?:%[^/]+)?(?:/(\\d{1,3}))?");
+  private static final Pattern ADDRESS =
+      Pattern.compile("([^%/]+)(?:%[^/\\h,;]+)?(?:/(\\d{1,3}))?");
 
   private static final Pattern ADDRESS_LIKE =
       Pattern.compile("(?i)::|\\[:]|\\.ip6\\.arpa|^\\[?[23f]\\p{XDigit}{3}:\\p{XDigit}{1,4}:");
@@ -47,7 +48,7 @@ final class SearchKeyParser {
     SearchField field =
         SearchField.find(request)
             .orElseThrow(() -> LookupException.invalid("the request has nothing to search for"));
-    List<SearchKey> keys = field.parse(clean(field.get(request), field.noun()));
+    List<SearchKey> keys = field.parse(clean(field.get(request), field.noun(), field.expected()));
     if (keys.isEmpty()) {
       throw LookupException.invalid(
           "invalid "
@@ -67,7 +68,7 @@ final class SearchKeyParser {
 
   /** Parses an address or a prefix; an address has length 128. */
   static Ipv6Prefix parseAddress(String typed) {
-    String text = clean(typed, "address");
+    String text = clean(typed, "address", "an IPv6 address or prefix");
     refuseIpv4(text);
     return findPrefix(text).orElseThrow(() -> notAnAddress(text));
   }
@@ -84,23 +85,32 @@ final class SearchKeyParser {
     if (!addressesAndClients(text).isEmpty()) {
       return;
     }
-    if (ADDRESS_LIKE.matcher(text).find() || EmbeddedAddressFinder.find(text).isPresent()) {
+    if (ADDRESS_LIKE.matcher(text).find() || !EmbeddedAddressFinder.ipv6(text).isEmpty()) {
       throw notAnAddress(text);
     }
   }
 
   private static LookupException notAnAddress(String text) {
+    List<String> ipv6 = EmbeddedAddressFinder.ipv6(text);
+    List<String> ipv4 = EmbeddedAddressFinder.ipv4(text);
+    if (ipv6.size() > 1) {
+      return ValueWithTime.unclear("addresses", ipv6);
+    }
+    if (ipv6.isEmpty() && !ipv4.isEmpty()) {
+      return ipv4Address(ipv4.get(0));
+    }
     return LookupException.invalid(
         "not an IPv6 address or prefix: \""
             + IdentifierText.shorten(text)
             + "\" (expected "
-            + EmbeddedAddressFinder.find(text)
-                .map(address -> "only the address; did you mean " + address + "?")
-                .orElse("for example 2001:db8::1 or 2001:db8:100::/56")
+            + (ipv6.isEmpty()
+                ? "for example 2001:db8::1 or 2001:db8:100::/56"
+                : "only the address; did you mean %s? For a past holder, also give the time and its zone"
+                    .formatted(ipv6.get(0)))
             + ")");
   }
 
-  private static String clean(String typed, String name) {
+  private static String clean(String typed, String name, String expected) {
     if (typed.length() > TEXT_LENGTH_MAX) {
       throw LookupException.invalid(
           "the %s has %s characters (expected at most %s)"
@@ -108,7 +118,8 @@ final class SearchKeyParser {
     }
     String text = IdentifierText.strip(typed);
     if (text.isEmpty()) {
-      throw LookupException.invalid("the " + name + " to search for is empty");
+      throw LookupException.invalid(
+          "the " + name + " to search for is empty (expected " + expected + ")");
     }
     return text;
   }
@@ -140,15 +151,21 @@ final class SearchKeyParser {
     }
   }
 
-  private static LookupException ipv4Address(String text) {
+  static LookupException ipv4Address(String text) {
     return LookupException.invalid(
-        text + " is an IPv4 address, but Bindery stores only DHCPv6 leases");
+        text
+            + " is an IPv4 address, but Bindery stores only DHCPv6 leases; enter an IPv6 address, or ask the DHCPv4 server");
   }
 
   // A dual-stack server logs its IPv4 clients as mapped addresses.
   private static boolean isIpv4(String text) {
     return IPV4.matcher(text).matches()
         || findPrefix(text).filter(IPV4_MAPPED::contains).isPresent();
+  }
+
+  /** Returns true for an IPv6 address or prefix, a DUID or a MAC address. */
+  static boolean isAddressOrClient(String text) {
+    return !isIpv4(text) && !addressesAndClients(text).isEmpty();
   }
 
   static List<SearchKey> parseAny(String text) {
@@ -179,7 +196,7 @@ final class SearchKeyParser {
     return keys;
   }
 
-  private static Optional<Ipv6Prefix> findPrefix(String text) {
+  static Optional<Ipv6Prefix> findPrefix(String text) {
     Matcher bracketed = BRACKETED.matcher(text);
     Matcher parts = ADDRESS.matcher(bracketed.matches() ? bracketed.group(1) : text);
     if (!parts.matches()) {

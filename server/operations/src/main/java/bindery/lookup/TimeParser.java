@@ -21,14 +21,14 @@ import java.util.stream.Stream;
  * name the wrong subscriber.
  */
 final class TimeParser {
-  private static final String CLOCK = "\\d\\d?:\\d\\d(?::\\d\\d)?";
+  static final String CLOCK = "\\d\\d?:\\d\\d(?::\\d\\d)?";
   private static final String TIME =
       "(?<time>" + CLOCK + ")(?:(?<=:\\d\\d:\\d\\d)[.,]\\d+)?(?:\\h*(?<half>[ap]m)\\b)?";
   private static final String ZONE_AND_COMMENT = "\\h*(?<zone>[^\\h(]{0,64})(?:\\h*\\([^()]*\\))?";
   private static final String ZONE_AND_YEAR = "\\h+(?<zone>\\H{1,64})\\h+(?<year>\\d{4})";
   private static final String MONTH_AND_DAY = "(?<month>[a-z]{3})\\h+(?<day>\\d\\d?)\\h+";
   private static final String DAY_AND_MONTH = "(?<day>\\d\\d?)\\h+(?<month>[a-z]{3})\\h+";
-  private static final String WEEKDAY = "(?:(?:mon|tue|wed|thu|fri|sat|sun),?\\h*)?";
+  static final String WEEKDAY = "(?:(?:mon|tue|wed|thu|fri|sat|sun),?\\h*)?";
   private static final List<Pattern> FORMATS =
       Stream.of(
               // ISO 8601, and nginx's error log
@@ -51,6 +51,9 @@ final class TimeParser {
               WEEKDAY + DAY_AND_MONTH + TIME + ZONE_AND_YEAR)
           .map(format -> Pattern.compile("(?i)" + format))
           .toList();
+  private static final Pattern WITHOUT_YEAR =
+      Pattern.compile(
+          "(?i)" + WEEKDAY + "(?:[a-z]{3}\\h+\\d+|\\d+\\h+[a-z]{3})\\h+" + TIME + ZONE_AND_COMMENT);
   private static final Pattern RANGE =
       Pattern.compile(
           "(?i)(?<date>.+?[T\\h])(?<start>"
@@ -63,7 +66,7 @@ final class TimeParser {
       List.of("jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec");
   private static final Pattern AMOUNT =
       Pattern.compile("(\\d{1,9})\\h*((?:second|sec|minute|min|hour|hr|day|week)s?|[smhdw])\\h*");
-  private static final Pattern AGO = Pattern.compile("(?:" + AMOUNT + "){1,5}ago");
+  static final Pattern AGO = Pattern.compile("(?:" + AMOUNT + "){1,5}ago");
   private static final int LENGTH_MAX = 200;
   private static final Pattern UNIX_SECONDS = Pattern.compile("@\\d{1,11}");
 
@@ -181,7 +184,11 @@ final class TimeParser {
             .findFirst()
             .orElse(null);
     if (parts == null) {
-      throw invalid(text, "is not a date with a time and a zone (expected " + EXAMPLES + ")");
+      throw invalid(
+          text,
+          WITHOUT_YEAR.matcher(text).matches()
+              ? "has no year (expected a year and a zone, for example \"Mar 17 14:00:00 2026 UTC\")"
+              : "is not a date with a time and a zone (expected " + EXAMPLES + ")");
     }
     LocalDateTime local = localTime(text, parts);
     if (parts.group("zone").isEmpty()) {

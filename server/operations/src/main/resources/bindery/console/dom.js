@@ -21,8 +21,13 @@ export const errorNotice = (error) => notice("bad", `Error: ${error.message}`);
 
 export const warningNotice = (text) => notice("warn", `Warning: ${text}`);
 
-// Isolates the text's writing direction, so that it cannot reorder its neighbours.
-export const identifier = (text) => element("bdi", "id", text);
+// Isolates the text's writing direction, so that it cannot reorder its neighbours. An address or a
+// DUID wraps only after a colon, or after 28 digits: a DUID-LLT, which just fits on a phone.
+export function identifier(text) {
+  if (!/^[\da-f:/]+$/.test(text)) return element("bdi", "id", text);
+  const groups = text.match(/[^:]{1,28}:{0,2}|:/g);
+  return element("bdi", "id groups", ...groups.flatMap((group) => [element("wbr"), group]).slice(1));
+}
 
 export const detail = (...children) => element("span", "detail", ...children);
 

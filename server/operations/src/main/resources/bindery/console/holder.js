@@ -17,6 +17,8 @@ const ENDINGS = {
   SOURCE_REMOVED: "its source was removed",
 };
 
+const UUID_DUID_DIGITS = 36;
+
 export const ASSUMED_LINE = "The server reported no line. The last known one is shown.";
 
 // Says when and why a period ended.
@@ -26,8 +28,7 @@ export function endCell(period) {
   return [element("time", "", dateTime(period.until)), detail(period.may_end_earlier ? `or earlier, ${ending}` : ending)];
 }
 
-// A line break inside a prefix length would be misleading, so wide screens keep a lease on one line.
-export const leaseName = (text) => element("span", "id lease", text);
+export const leaseName = (text) => element("span", "lease", identifier(text));
 
 function labelled(label, values) {
   return [values].flat().filter(Boolean).map((value) => detail(`${label} `, identifier(value)));
@@ -35,7 +36,7 @@ function labelled(label, values) {
 
 // Here and below, an item without a holder gets an empty cell.
 export const clientCell = ({ holder }) => (!holder ? [] : [
-  identifier(holder.client),
+  element("span", holder.client.length <= UUID_DUID_DIGITS ? "duid" : "", identifier(holder.client)),
   ...labelled("MAC", holder.hardware_address),
   ...labelled("Host name", holder.hostname),
 ]);

@@ -9,6 +9,7 @@ import { searchUrl } from "./search-url.js";
 const INTERVAL_MILLIS = 30000;
 const TIMEOUT_MILLIS = 600000; // the node may have to scan all bindings
 const ROWS_MAX = 20;
+const SEPARATED_HEX = /^([\da-f]{2}[:-])+[\da-f]{0,2}$|^([\da-f]{4}\.)+[\da-f]{0,4}$/;
 // An empty answer is complete, but a router that has replaced another gets no routes from it.
 const OUTCOME_TONES = { answered: "good", empty: "neutral" };
 
@@ -33,7 +34,7 @@ const RELAY_COLUMNS = [
 
 const QUERY_COLUMNS = [
   { title: "Requestor", cell: (query) => identifier(query.requestor) },
-  { title: "Query", cell: (query) => identifier(query.query) },
+  { title: "Query", cell: (query) => query.query.split(" ").flatMap((word) => [identifier(word), " "]) },
   {
     title: "Outcome",
     cell: (query) => [
@@ -53,10 +54,19 @@ function filteredTable(section, columns) {
   const filter = section.querySelector("input");
   let items = [];
   let notices = [];
+  let shownTexts; // of the items; computed at the first use of the filter
+
+  function matchingItems() {
+    const text = filter.value.trim().toLowerCase();
+    if (text === "") return items;
+    shownTexts ??= [...table(columns, items).tBodies[0].rows]
+      .map((row) => [...row.cells].map((cell) => cell.textContent.trim()).join(" ").toLowerCase());
+    const digits = SEPARATED_HEX.test(text) ? text.replace(/[:.-]/g, "") : text;
+    return items.filter((_, index) => shownTexts[index].includes(text) || shownTexts[index].includes(digits));
+  }
 
   function render() {
-    const text = filter.value.trim().toLowerCase();
-    const matches = items.filter((item) => Object.values(item).join(" ").toLowerCase().includes(text));
+    const matches = matchingItems();
     update(section.querySelector(".content"),
       ...notices.map(warningNotice),
       matches.length > 0 ? table(columns, matches.slice(0, ROWS_MAX)) : "",
@@ -68,6 +78,7 @@ function filteredTable(section, columns) {
   return (summary, newItems, newNotices = []) => {
     update(section.querySelector(".note"), summary);
     items = newItems;
+    shownTexts = undefined;
     notices = newNotices;
     render();
   };

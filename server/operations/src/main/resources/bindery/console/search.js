@@ -4,35 +4,36 @@ import { badge, byId, detail, element, errorNotice, identifier, link, note, noti
 import { dateTime, number, plural } from "./format.js";
 import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup, warnings } from "./lookup.js";
-import { readUrl, writeUrl } from "./search-url.js";
+import { pushUrl, readUrl, replaceUrl } from "./search-url.js";
 import { saveButton } from "./spreadsheet.js";
 import { closeTimeline, openTimeline } from "./timeline.js";
 
-// An IPv6 address and a time, or a line of a web server's log, which has the time in brackets.
-const ADDRESS_AND_TIME = /^(\[?[\da-f]{4}:[\da-f]*:\S*)\s+(?:[^[]*\[([^\]]+)\].*|(?:at\s+)?(.+))$/i;
+const LIMIT_DEFAULT = 1_000;
+const LIMIT_MAX = 10_000;
 const KIND = /^(MAC |hardware |host )?\S+/;
 
 const form = byId("search-form");
 const valueInput = byId("search-value");
 const keySelect = byId("search-key");
+const hint = byId("search-hint");
 const progress = byId("search-progress");
 const statusArea = byId("search-status");
 const results = byId("search-results");
 
 // The keys are the values of the select element, and of "by" in the URL.
-const PLACEHOLDERS = {
-  "": valueInput.placeholder,
-  match: "Part of a line, host name or MAC address",
-  relay: "Relay-ID or link-address",
+const HINTS = {
+  "": hint.textContent,
+  match: "Enter a part of a line, host name or MAC address. For a DUID or an IPv6 address, select Exact value.",
+  relay: "Enter a relay-ID or link-address.",
 };
 
 let running = new AbortController();
-let searched = { find: "", by: "" };
 let hasReadUrl = false;
 
 function historyButton(text, subject) {
   const button = smallButton(text, () => {
-    openTimeline({ ...searched, history: subject });
+    pushUrl({ ...readUrl(), history: subject });
+    openTimeline();
     byId("timeline-title").focus();
   });
   button.ariaLabel = `${text} of ${subject}`;
@@ -88,10 +89,10 @@ function showProgress(scan) {
 function describe(interpretations, matched) {
   if (matched.length > 0) return matched.join(" or ");
   if (interpretations.length === 1) return interpretations[0];
-  return `${searched.find} (as ${[...new Set(interpretations.map((text) => text.match(KIND)[0]))].join(", ")})`;
+  return `${readUrl().find} (as ${[...new Set(interpretations.map((text) => text.match(KIND)[0]))].join(", ")})`;
 }
 
-function showSummary({ summary, matched, last_periods: last }, count, interpretations) {
+function showSummary({ summary, interpretations, matched, leases: { length: count }, last_periods: last }) {
   const sentence = last.length > 0 ? (...parts) => notice("accent", ...parts, " The last known one is below.") : note;
   // After a warning, an empty result does not prove that there is no such lease.
   const isUncertain = count === 0 && warnings(summary).length > 0;
@@ -101,18 +102,19 @@ function showSummary({ summary, matched, last_periods: last }, count, interpreta
   statusArea.replaceChildren(
     sentence(`${found} for `, element("bdi", "", describe(interpretations, matched)), ".",
       isUncertain ? " The data may be incomplete." : "",
-      summary.truncated ? " Use bindery lease find to list more." : ""),
+      summary.truncated ? " The command bindery lease export lists all leases." : ""),
+    note("As of ", element("time", "", dateTime(summary.time)), " UTC."),
     ...warnings(summary).map(warningNotice));
 }
 
 const isAddressOrPrefix = (interpretation) => /^(address|prefix) /.test(interpretation);
 
-function matchButton(value) {
-  return element("p", "actions", smallButton("Search for it as a part of a value", () => {
-    fillForm({ find: value, by: "match" });
-    search({ find: value, by: "match" });
+function searchButton(text, fields) {
+  return smallButton(text, () => {
+    pushUrl(fields);
+    searchFromUrl();
     valueInput.focus();
-  }));
+  });
 }
 
 // A typed address can have been in another prefix than today, or be held by nobody now.
@@ -131,73 +133,91 @@ function clear() {
   closeTimeline();
 }
 
-// Takes the fields of the URL.
-async function search(fields) {
-  const { find: value, by } = fields;
-  clear();
-  searched = { find: value, by };
-  writeUrl(fields);
-  const [, address, loggedTime, typedTime] = value.match(ADDRESS_AND_TIME) ?? [];
-  if (address && by === "") {
-    // Today's holder is not shown, because it could be mistaken for the answer.
-    openTimeline({ find: value, history: address, from: fields.from || loggedTime || typedTime, to: fields.to ?? "" });
+function showResult(result, parameters) {
+  const { find: value, by, limit } = readUrl();
+  const { summary, interpretations, leases, last_periods: last } = result;
+  showSummary(result);
+  if (leases.length + last.length === 0) {
+    results.replaceChildren();
+    if (by === "" && !interpretations.every(isAddressOrPrefix)) {
+      statusArea.append(element("p", "actions", searchButton("Search in lines, host names and MACs", { find: value, by: "match" })));
+    }
     return;
   }
+  results.replaceChildren(last.length > 0 ? table(LAST_COLUMNS, last) : table(COLUMNS, leases));
+  statusArea.append(element("p", "actions",
+    summary.truncated && limit < LIMIT_MAX ? searchButton(`Show up to ${number(LIMIT_MAX)}`, { find: value, by, limit: LIMIT_MAX }) : "",
+    by === "" && interpretations.length > 1 ? historyButton("Subscriber history", value) : "",
+    saveButton({
+      endpoint: "leases", parameters, signal: running.signal, statusArea, rowsArea: results,
+      showResult(saved) {
+        showResult(saved, parameters);
+        openTimeline();
+      },
+    })));
+}
+
+// Takes the fields of the URL.
+async function search(fields) {
+  clear();
   const request = new AbortController();
   running = request;
   const leases = [];
   const interpretations = [];
   showProgress();
   try {
-    const parameters = { [by || "any"]: value, include_last: true };
+    const parameters = { [fields.by || "any"]: fields.find, include_last: true, limit: fields.limit || LIMIT_DEFAULT };
     const outcome = await lookup("leases", parameters, request.signal, (message) => {
       interpretations.push(...message.interpretations);
       if (message.progress) showProgress(message.progress);
-      if (message.leases.length === 0) return;
       leases.push(...message.leases);
-      results.replaceChildren(table(COLUMNS, leases));
+      // A longer table takes too long to draw for each message.
+      if (message.leases.length > 0 && leases.length < LIMIT_DEFAULT) results.replaceChildren(table(COLUMNS, leases));
     });
-    showSummary(outcome, leases.length, interpretations);
-    if (outcome.last_periods.length > 0) results.replaceChildren(table(LAST_COLUMNS, outcome.last_periods));
-    if (results.hasChildNodes()) {
-      statusArea.append(element("p", "actions",
-        by === "" && interpretations.length > 1 ? historyButton("Subscriber history", value) : "",
-        saveButton("leases", parameters, request.signal)));
-    } else if (by === "" && !interpretations.every(isAddressOrPrefix)) {
-      statusArea.append(matchButton(value));
-    }
-    const subject = fields.history || timelineSubject(value, leases, interpretations);
-    if (subject) openTimeline({ ...fields, history: subject });
+    showResult({ ...outcome, leases, interpretations }, parameters);
+    replaceUrl({ ...fields, history: fields.history || timelineSubject(fields.find, leases, interpretations) });
+    openTimeline();
   } catch (error) {
-    if (!request.signal.aborted) statusArea.replaceChildren(errorNotice(error));
+    if (error.cause?.history) {
+      // The text has a time. Today's holder is not shown, because it could be mistaken for the answer.
+      if (!fields.history) replaceUrl({ ...fields, history: error.cause.history, from: error.cause.at });
+      openTimeline();
+    } else if (!request.signal.aborted) {
+      statusArea.replaceChildren(errorNotice(error));
+    }
   } finally {
     if (running === request) progress.hidden = true;
   }
 }
 
-function showPlaceholder() {
-  valueInput.placeholder = PLACEHOLDERS[keySelect.value];
+function showHint() {
+  hint.textContent = HINTS[keySelect.value];
 }
 
 function fillForm({ find, by }) {
   valueInput.value = find;
   keySelect.value = by;
-  showPlaceholder();
+  showHint();
 }
 
 function searchFromUrl() {
+  if (form.querySelector("fieldset").disabled) return;
   const fields = readUrl();
-  if (fields.find === "" || form.querySelector("fieldset").disabled) return;
-  if (!Object.hasOwn(PLACEHOLDERS, fields.by)) fields.by = "";
+  if (!Object.hasOwn(HINTS, fields.by)) fields.by = "";
   fillForm(fields);
-  search(fields);
+  if (fields.find === "") clear();
+  else search(fields);
 }
 
 form.addEventListener("submit", (event) => {
   event.preventDefault();
-  search({ find: valueInput.value.trim(), by: keySelect.value });
+  const fields = { find: valueInput.value.trim(), by: keySelect.value };
+  const { find, by } = readUrl();
+  if (fields.find === find && fields.by === by) replaceUrl(fields);
+  else pushUrl(fields);
+  search(fields);
 });
-keySelect.addEventListener("change", showPlaceholder);
+keySelect.addEventListener("change", showHint);
 byId("search-cancel").addEventListener("click", () => {
   running.abort();
   statusArea.replaceChildren(notice("warn", "Search cancelled. The results are incomplete."));

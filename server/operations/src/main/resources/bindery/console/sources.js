@@ -8,7 +8,7 @@ export const areSourcesKnown = (status) =>
   !status.checks.some((check) => ["quorum", "read-barrier"].includes(check.name) && check.verdict === "failed");
 
 // True if only one-time imports have fed the source, and none is running.
-const isImport = (source) =>
+export const isImport = (source) =>
   !source.long_running && !source.feeders.some((feeder) => feeder.address || feeder.last_address);
 
 // Returns the tone and the name of the most important state.

@@ -1,14 +1,16 @@
 // Shows the cluster's state at the top of the page, or that the page is out of date.
 
 import { badge, byId, detail, element, update } from "./dom.js";
-import { dateTime, number, plural } from "./format.js";
-import { areSourcesKnown } from "./sources.js";
+import { dateTime, duration, number, plural } from "./format.js";
+import { areSourcesKnown, isImport } from "./sources.js";
 
 const STATES = {
   healthy: { tone: "good", verdict: "Cluster healthy" },
   degraded: { tone: "warn", verdict: "Cluster degraded" },
   unavailable: { tone: "bad", verdict: "Cluster unavailable" },
 };
+
+const RECENT_MILLIS = 300_000;
 
 let lastStatus;
 
@@ -42,8 +44,23 @@ function showProblems(problems) {
   update(byId("problems"), ...worstFirst.map(problemItem));
 }
 
-const total = (label, value, tone) =>
-  element("div", "", element("dt", "", label), element("dd", tone, value));
+const total = (label, value, tone, ...details) =>
+  element("div", "", element("dt", "", label), element("dd", tone, value, ...details));
+
+// Says whether leases arrive. A small server can be quiet for hours, so that alone is no warning.
+function updatesTotal(status) {
+  const show = (...parts) => total("Lease updates", ...parts);
+  const { sources } = status;
+  if (!areSourcesKnown(status)) return show("Unknown", "warn");
+  if (sources.every(isImport)) return show("Not arriving", "warn", detail(sources.length > 0 ? "Only imports" : "No source yet"));
+  const connected = sources.filter((source) => !source.silent && source.feeders.some((feeder) => feeder.address));
+  const count = detail(`${connected.length} of ${plural(sources.length, "source")} connected`);
+  if (connected.length === 0) return show("Not arriving", "bad", count);
+  const quietMillis = Math.min(...connected.map((source) => (source.sync ? 0 : source.lease_millis)).filter((millis) => millis >= 0));
+  const silence = quietMillis === Infinity ? "None yet" : `None for ${duration(quietMillis)}`;
+  const hasProblem = status.problems.some((problem) => problem.verdict !== "ok" && problem.sources.length > 0);
+  return show(quietMillis < RECENT_MILLIS ? "Arriving" : silence, hasProblem ? "warn" : "", count);
+}
 
 export function showState(status) {
   lastStatus = status;
@@ -53,15 +70,12 @@ export function showState(status) {
   update(byId("node"), status.node + (status.cluster ? ` in cluster ${status.cluster}` : ""));
   update(byId("version"), `Bindery ${status.version}, updated at ${dateTime(status.millis / 1000)} UTC`);
 
-  const affected = new Set(status.problems.flatMap((problem) => problem.sources));
-  const sourcesOk = status.sources.filter((source) => source.fed && !affected.has(source.name)).length;
   update(byId("totals"),
     total("This node", status.ready ? "Ready" : "Not ready", status.ready ? "" : "bad"),
+    total("Leader", status.leader || "None", status.leader ? "" : "bad"),
     total("Voters up", `${status.voters_heard} of ${status.voters}`,
       status.voters_heard < status.voters ? "bad" : ""),
-    areSourcesKnown(status)
-      ? total("Sources OK", `${sourcesOk} of ${status.sources.length}`, sourcesOk < status.sources.length ? "warn" : "")
-      : total("Sources", "Unknown", "warn"),
+    updatesTotal(status),
     total("Bindings (last count)", status.bindings_counted ? number(status.bindings) : "counting"));
 
   showProblems(status.problems);

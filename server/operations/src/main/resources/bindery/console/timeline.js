@@ -1,20 +1,22 @@
 // Shows who held an address or prefix, or what a subscriber held, and for which times that is unknown.
 
 import { badge, byId, detail, element, errorNotice, identifier, note, notice, table, warningNotice } from "./dom.js";
-import { dateTime } from "./format.js";
+import { dateTime, timeOfDay } from "./format.js";
 import { ASSUMED_LINE, clientCell, endCell, leaseName, LOCATION_COLUMNS } from "./holder.js";
 import { lookup, warnings } from "./lookup.js";
-import { writeUrl } from "./search-url.js";
+import { pushUrl, readUrl, replaceUrl } from "./search-url.js";
 import { saveButton } from "./spreadsheet.js";
 import { timelineChart } from "./timeline-chart.js";
 
 const MINUTE_SECONDS = 60;
+const RELATIVE_TIME = /(ago|now)$/i;
 
 const section = byId("timeline");
 const statusArea = byId("timeline-status");
+const rowsArea = byId("timeline-table");
+const fromInput = byId("timeline-from");
+const toInput = byId("timeline-to");
 
-let subject = "";
-let searched = {};
 let running = new AbortController();
 
 const time = (seconds) => element("time", "", dateTime(seconds));
@@ -90,84 +92,92 @@ function columns(history) {
   ];
 }
 
-// Says "nobody" only if the node reports the whole time as vacant.
-function answer(history) {
-  const isSecond = history.from === history.to;
-  const when = `${isSecond ? "At" : `From ${dateTime(history.from)} to`} ${dateTime(history.to)} UTC, `;
-  const certain = history.periods.filter((period) => !period.uncertain);
+// Names a holder only for its own seconds, and says "nobody" only for the times that are vacant.
+function answer(history, all) {
+  const [from, to] = [Number(history.from), Number(history.to)];
+  const when = `${from === to ? "At" : `From ${dateTime(from)} to`} ${dateTime(to)} UTC, `;
+  const periods = all.filter(({ kind }) => kind === "held");
+  const certain = periods.filter((period) => !period.uncertain);
   const name = (period) => (history.address ? period.holder.client : period.lease);
-  const names = identifier([...new Set((certain.length > 0 ? certain : history.periods).map(name))].join(" and "));
-  const [held, vacant, noun] = history.address
-    ? ["it was held by ", "nobody held it.", "holder"]
-    : ["it had ", "it had no lease.", "lease"];
+  const names = identifier([...new Set((certain.length > 0 ? certain : periods).map(name))].join(" and "));
+  const [held, and, noun] = history.address ? ["was held by ", ", and by ", "holder"] : ["had ", ", and ", "lease"];
+  const mayLackLeases = history.summary.relay_data_warnings.length > 0;
+  let vacant = history.address ? "nobody held it" : "it had no lease";
+  if (mayLackLeases) vacant = "no lease was found";
   if (certain.length > 0) {
-    const isPartial = !isSecond && history.unknown.length > 0;
-    return notice(isPartial ? "warn" : "accent", when, held, names, ".", isPartial ? " Part of that time is unknown." : "");
+    const isPartial = from < to && history.unknown.length > 0;
+    const doubt = isPartial ? " Part of that time is unknown." : "";
+    const tone = isPartial ? "warn" : "accent";
+    if (certain.every((period) => period.from <= from && period.until >= to)) {
+      return notice(tone, when, "it ", held, names, ".", doubt);
+    }
+    const holders = certain.flatMap((period, index) => [index === 0 ? held : and, identifier(name(period)),
+      ` from ${timeOfDay(Math.max(from, period.from))} to ${timeOfDay(Math.min(to, period.until))} UTC`]);
+    return notice(tone, "It ", ...holders, ".",
+      doubt || (history.vacant.length > 0 ? ` Otherwise ${vacant} between ${dateTime(from)} and ${timeOfDay(to)} UTC.` : ""));
   }
-  if (history.vacant.length > 0 && history.unknown.length === 0) {
-    return history.summary.relay_data_warnings.length > 0 ? notice("warn", when, "no lease was found.") : notice("", when, vacant);
-  }
+  if (history.vacant.length > 0 && history.unknown.length === 0) return notice(mayLackLeases ? "warn" : "", when, vacant, ".");
   const reasons = history.unknown.map((interval) => interval.description).join("; ");
   return notice("warn", when, `the ${noun} is unknown: ${reasons}.`,
-    ...(history.periods.length > 0 ? [` The last known ${noun} is `, names, "."] : []));
+    ...(periods.length > 0 ? [` The last known ${noun} is `, names, "."] : []));
 }
 
-function clear() {
-  running.abort();
-  [statusArea, byId("timeline-chart"), byId("timeline-table")].forEach((part) => part.replaceChildren());
+function parameters({ history: subject, from, to }) {
+  return { "search.any": subject, ...(from && !to ? { at: from } : { from, to }) };
 }
 
-const isoTime = (seconds) => `${dateTime(seconds).replace(" ", "T")}Z`;
+function showResult(history) {
+  const fields = readUrl();
+  const seconds = fields.from === "" ? Infinity : history.to - history.from + 1;
+  const all = intervals(history);
+  statusArea.replaceChildren(
+    seconds <= MINUTE_SECONDS ? answer(history, all) : "",
+    fields.from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
+    history.summary.truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
+    ...warnings(history.summary).map(warningNotice),
+    element("p", "actions",
+      saveButton({ endpoint: "history", parameters: parameters(fields), signal: running.signal, statusArea, rowsArea, showResult })));
+  byId("timeline-chart").replaceChildren(seconds > 1 ? timelineChart(all, Number(history.from), Number(history.to)) : "");
+  rowsArea.replaceChildren(table(columns(history), rows(all).reverse()));
+}
 
-async function load() {
-  clear();
+// "5m ago" would mean another time in a shared URL or a saved file.
+function fixRelativeTimes(fields, history) {
+  for (const [name, input] of [["from", fromInput], ["to", toInput]]) {
+    if (RELATIVE_TIME.test(fields[name])) fields[name] = input.value = `${dateTime(history[name])} UTC`;
+  }
+  replaceUrl(fields);
+}
+
+// Shows the history that the URL asks for, if any.
+export async function openTimeline() {
+  closeTimeline();
+  const fields = readUrl();
+  if (fields.history === "") return;
+  [fromInput.value, toInput.value] = [fields.from, fields.to];
+  section.querySelector("h3 .id").textContent = fields.history;
+  section.hidden = false;
   running = new AbortController();
   const { signal } = running;
-  const from = byId("timeline-from").value.trim();
-  const to = byId("timeline-to").value.trim();
-  writeUrl({ ...searched, history: subject, from, to });
-  const request = (times) => ({ "search.any": subject, ...(times.from && !times.to ? { at: times.from } : times) });
   statusArea.replaceChildren(note("Reading the history"));
   try {
-    const history = await lookup("history", request({ from, to }), signal);
-    const seconds = from === "" ? Infinity : history.to - history.from + 1;
-    // "5m ago" would mean another time in a shared URL or a saved file.
-    const fixed = { from: from && isoTime(history.from), to: (from || to) && seconds > 1 ? isoTime(history.to) : "" };
-    writeUrl({ ...searched, history: subject, ...fixed });
-    const all = intervals(history);
-    const { truncated } = history.summary;
-    statusArea.replaceChildren(
-      seconds <= MINUTE_SECONDS ? answer(history) : "",
-      from === "" ? note("Records before ", time(history.from), " are incomplete.") : "",
-      truncated ? notice("warn", "There are more periods than shown. Enter a shorter range.") : "",
-      ...warnings(history.summary).map(warningNotice),
-      element("p", "actions", saveButton("history", request({ ...fixed, to: isoTime(history.to) }), signal)));
-    if (seconds > 1) byId("timeline-chart").append(timelineChart(all, Number(history.from), Number(history.to)));
-    byId("timeline-table").append(table(columns(history), rows(all).reverse()));
+    const history = await lookup("history", parameters(fields), signal);
+    fixRelativeTimes(fields, history);
+    showResult(history);
   } catch (error) {
     if (!signal.aborted) statusArea.replaceChildren(errorNotice(error));
   }
 }
 
-byId("timeline-form").addEventListener("submit", (event) => {
-  event.preventDefault();
-  load();
-});
-
-// Takes the fields of the URL. Without times, it keeps those in the form.
-export function openTimeline({ find, by = "", history, from, to }) {
-  searched = { find, by };
-  subject = history;
-  if (from || to) [byId("timeline-from").value, byId("timeline-to").value] = [from, to];
-  section.querySelector("h3 .id").textContent = subject;
-  section.hidden = false;
-  load();
-}
-
 export function closeTimeline() {
-  clear();
-  subject = "";
-  section.querySelector("h3 .id").textContent = "";
+  running.abort();
+  [statusArea, byId("timeline-chart"), rowsArea, section.querySelector("h3 .id")].forEach((part) => part.replaceChildren());
   byId("timeline-form").reset();
   section.hidden = true;
 }
+
+byId("timeline-form").addEventListener("submit", (event) => {
+  event.preventDefault();
+  pushUrl({ ...readUrl(), from: fromInput.value.trim(), to: toInput.value.trim() });
+  openTimeline();
+});

@@ -145,6 +145,7 @@ final class HistoryLookupTest {
   @ParameterizedTest
   @CsvSource({
     "20, 20, certain",
+    "5, 20, 'certain, but there was no lease for a part of this time'",
     "20, 70, 'certain, but 2 clients are listed'",
     "2000, 2000, unknown",
     "70, 2000, partly certain: the records of this time are incomplete"

@@ -46,7 +46,7 @@ final class SearchFieldTest {
   void field_hasItsNamesInTheAuditLogAndInErrors(KeyCase key, String label, String noun) {
     assertThat(LookupAudit.describe(request(key, " x "))).isEqualTo(label + " x");
     assertThatThrownBy(() -> SearchKeyParser.parse(request(key, " ")))
-        .hasMessage("the " + noun + " to search for is empty");
+        .hasMessageMatching("the " + noun + " to search for is empty \\(expected .+\\)");
   }
 
   @Test

@@ -45,6 +45,10 @@ final class TimeParserTest {
       })
   void parse_timeWithZone_isExact(String text) {
     assertThat(TimeParser.parse(text, 0).first()).isEqualTo(EXPECTED);
+
+    String afterAddress =
+        ValueWithTime.find("3fff::5 " + text, value -> false).orElseThrow().time();
+    assertThat(TimeParser.parse(afterAddress, 0)).isEqualTo(TimeParser.parse(text, 0));
   }
 
   @ParameterizedTest

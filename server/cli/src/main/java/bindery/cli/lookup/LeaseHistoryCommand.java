@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
           + " all records. The cluster setting retain-history limits how far back they go.",
       "A TIME needs a zone: 2026-03-17T14:00Z, '2026-03-17 14:00 +01:00' or '2026-03-17 14:00"
           + " Europe/Berlin'. It can also be the date of an e-mail or a web server's log line,"
-          + " '5m ago', @ and Unix seconds, or now. The output is in UTC."
+          + " '5m ago', @ and Unix seconds, or now. The output is in UTC.",
+      "VALUE can include the time, or be a log line with one IPv6 address and one time."
     },
     footer = {
       "",
