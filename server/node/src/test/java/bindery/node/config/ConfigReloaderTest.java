@@ -21,6 +21,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 final class ConfigReloaderTest {
@@ -115,6 +117,24 @@ final class ConfigReloaderTest {
           .until(() -> hasLogged("2001:db8::5/32 has bits set beyond its prefix length"));
       assertThat(applied).isEmpty();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "5471, n2: 'b:5471' }, join: true | false",
+        "5471, n2: 'b:5471', n3: 'c:5471' } | false",
+        "5481, n2: 'b:5471' } | true"
+      })
+  void needsRestartFor_joinOrMembersChanged_isTrueOnlyForTheOwnAddress(
+      String rest, boolean expected) throws Exception {
+    ConfigSource source = new ConfigSource(Map.of(), Map.of(), file);
+    replaceFile("{ members: { n1: '127.0.0.1:5471', n2: 'b:5471' } }");
+    NodeConfig before = source.load();
+    replaceFile("{ members: { n1: 127.0.0.1:" + rest + " }");
+
+    assertThat(before.needsRestartFor(source.load())).isEqualTo(expected);
   }
 
   @Test
