@@ -93,6 +93,7 @@ final class ExplainRouteIT {
 
     // None of these faults changes the exit code.
     private void repairLastHop() {
+      host.ip("-6 route add 2001:db8:f000::/36 via fe80::9 dev eth0");
       setForwarding(0);
       host.ip("-6 rule add iif eth0 to 3fff:2::/32 table 7");
       host.ip("-6 route add blackhole default table 7");
@@ -127,6 +128,18 @@ final class ExplainRouteIT {
       assertThat(explain(0, PREFIX))
           .doesNotContain("WARNING", "not checked")
           .contains("ok: the next hop fe80::1:64 answers on port2");
+
+      host.ip("-6 rule add from " + PREFIX + " blackhole");
+      host.ip("link add port3 up type veth peer name wire3 netns home");
+      home.ip("address del fe80::1:64/64 dev wire2");
+      home.bringUp("wire3", "fe80::1:64/64");
+      host.awaitLink("port3");
+      home.awaitLink("wire3");
+      host.ip("-6 neighbor flush dev port2");
+      assertThat(explain(0, PREFIX))
+          .containsSubsequence(
+              "WARNING: the kernel drops a reply from 3fff:2::1 on port2 to 2001:db8:f000::1",
+              "WARNING: the next hop fe80::1:64 does not answer on port2, but on port3");
 
       host.ip("-6 neighbor replace fe80::1:64 dev port2 lladdr 02:00:00:00:00:99");
       assertThat(explain(0, PREFIX)).contains("WARNING: the next hop fe80::1:64 has a static");

@@ -2,6 +2,7 @@ package bindery.routes;
 
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
+import bindery.routes.kernel.Forwarding;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.KernelRoute;
@@ -9,8 +10,10 @@ import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteChange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -29,6 +32,8 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
 
   private static final int LONGER_ROUTES_MAX = 10_000;
 
+  private static final Ipv6Prefix GLOBAL_UNICAST = Ipv6Prefix.parse("2000::/3");
+
   private final List<Ipv6Prefix> prefixes;
   private final Optional<Ipv6Address> address;
   private final Predicate<KernelRoute> isOwn;
@@ -37,6 +42,7 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
   private final List<Route> longer = new ArrayList<>();
   private final List<KernelRoute> defaults = new ArrayList<>();
   private final Set<String> clientPorts = new HashSet<>();
+  private final Map<Long, Ipv6Prefix> largestRemoteByTable = new HashMap<>();
   private int ownCount;
 
   /**
@@ -69,6 +75,12 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
     if (routed.length() == 0) {
       defaults.add(route);
     }
+    if (!isOwn.test(route) && GLOBAL_UNICAST.contains(routed) && leadsToRouter(route.route())) {
+      largestRemoteByTable.merge(
+          route.route().table(),
+          routed,
+          (one, other) -> other.length() < one.length() ? other : one);
+    }
     if (prefixes.stream().anyMatch(prefix -> competes(routed, prefix))) {
       routes.add(route);
     }
@@ -76,6 +88,11 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
         && prefixes.stream().anyMatch(prefix -> isInside(routed, prefix))) {
       longer.add(route.route());
     }
+  }
+
+  // A multipath route has neither a next hop nor an interface of its own.
+  private static boolean leadsToRouter(Route route) {
+    return !route.nextHop().isUnspecified() || route.device().isEmpty();
   }
 
   private static boolean isInside(Ipv6Prefix routed, Ipv6Prefix prefix) {
@@ -104,11 +121,26 @@ final class KernelRouteCheck implements Consumer<KernelRoute> {
    */
   Ipv6Address sampleAddress(Route wanted) {
     Ipv6Prefix prefix = wanted.prefix();
-    Ipv6Address first = withBitsSet(prefix.address(), Math.max(prefix.length(), 127));
+    Ipv6Address first = firstHost(prefix);
     boolean isTaken = routesInside(wanted).anyMatch(each -> each.prefix().contains(first));
     return address
         .filter(prefix::contains)
         .orElse(isTaken ? withBitsSet(prefix.address(), prefix.length()) : first);
+  }
+
+  /**
+   * Returns addresses to which a customer may send: one for the default route, and one in the
+   * table's largest remote network, because a router with a full table may have no default route.
+   */
+  List<Ipv6Address> remoteAddresses(long table) {
+    Ipv6Prefix largest = largestRemoteByTable.get(table);
+    return largest == null
+        ? List.of(Forwarding.REMOTE_ADDRESS)
+        : List.of(Forwarding.REMOTE_ADDRESS, firstHost(largest));
+  }
+
+  private static Ipv6Address firstHost(Ipv6Prefix prefix) {
+    return withBitsSet(prefix.address(), Math.max(prefix.length(), 127));
   }
 
   private static Ipv6Address withBitsSet(Ipv6Address address, int fromBit) {

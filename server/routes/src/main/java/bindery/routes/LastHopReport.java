@@ -8,6 +8,7 @@ import bindery.routes.kernel.Neighbor;
 import bindery.routes.kernel.Route;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -53,13 +54,14 @@ final class LastHopReport {
     print("forwarding", () -> judgeForwarding(uplink));
     if (uplink.isPresent() || port.table() == Route.MAIN_TABLE) {
       print("the route of a packet", () -> judgeLookup(route, uplink));
+      print("the route of a reply", () -> judgeReply(route, port, uplink));
     } else {
       out.println("   not checked: the route of a packet, because the port's VRF has no uplink");
     }
     print(judgeLongerRoutes(route));
     print("the carrier", () -> judgeCarrier(port));
     if (canProbe(route.nextHop(), port)) {
-      print("the next hop", () -> judgeNextHop(route.nextHop(), port));
+      print("the next hop", () -> judgeNextHop(route.nextHop(), port, uplink));
     } else {
       out.println("   not checked: the next hop, which cannot be probed on " + port.name());
     }
@@ -78,7 +80,7 @@ final class LastHopReport {
   private Finding judgeLookup(Route route, Optional<String> uplink) throws IOException {
     Ipv6Address address = routes.sampleAddress(route);
     String packet = "a packet from " + uplink.orElse("this host") + " to " + address;
-    Forwarding.Lookup lookup = kernel.lookUp(address, uplink);
+    Forwarding.Lookup lookup = kernel.lookUp(address, Forwarding.REMOTE_ADDRESS, uplink);
     String text;
     if (lookup instanceof Forwarding.Match match) {
       if (match.route().hasSameTarget(route)) {
@@ -99,6 +101,26 @@ final class LastHopReport {
             + "Unless another warning gives the cause, run ip -6 rule. The rules must lead to "
             + (route.table() == Route.MAIN_TABLE ? "the main table" : "table " + route.table())
             + " first.");
+  }
+
+  // A destination that no other packet can reach either says nothing about this customer.
+  private Finding judgeReply(Route route, HostInterface port, Optional<String> uplink)
+      throws IOException {
+    Ipv6Address source = routes.sampleAddress(route);
+    for (Ipv6Address remote : routes.remoteAddresses(port.table())) {
+      String reply = "a reply from " + source + " on " + port.name() + " to " + remote;
+      if (!(kernel.lookUp(remote, source, Optional.of(port.name()))
+          instanceof Forwarding.Dropped dropped)) {
+        return Finding.passed(reply + " has a route");
+      }
+      if (kernel.lookUp(remote, Forwarding.REMOTE_ADDRESS, uplink) instanceof Forwarding.Match) {
+        return new Finding(
+            "the kernel drops " + reply + " (" + dropped.reason() + ")",
+            "Run ip -6 rule, and look for a rule that matches this prefix or port, as for a"
+                + " suspended account. Remove it, unless it is intended.");
+      }
+    }
+    throw new IOException("found no route to a remote network");
   }
 
   private Finding judgeLongerRoutes(Route route) {
@@ -142,7 +164,7 @@ final class LastHopReport {
                 && host.devices().stream().noneMatch(other -> other.parent().equals(port.name()))));
   }
 
-  private Finding judgeNextHop(Ipv6Address nextHop, HostInterface port)
+  private Finding judgeNextHop(Ipv6Address nextHop, HostInterface port, Optional<String> uplink)
       throws IOException, InterruptedException {
     String subject = "the next hop " + nextHop;
     Neighbor neighbor = new Neighbor(nextHop, port);
@@ -154,12 +176,51 @@ final class LastHopReport {
     if (kernel.answers(neighbor)) {
       return Finding.passed(subject + " answers on " + port.name());
     }
+    String silence = subject + " does not answer on " + port.name();
+    Optional<HostInterface> other = findOtherPort(nextHop, port, uplink);
+    if (other.isPresent()) {
+      return new Finding(
+          silence + ", but on " + other.get().name(),
+          "Check whether the cables of these ports are swapped. If the customer has moved, make it"
+              + " renew. Another device may also have the same address.");
+    }
     return new Finding(
-        subject + " does not answer on " + port.name(),
+        silence,
         "The customer is offline, or now has another "
             + (nextHop.isLinkLocal() ? "link-local " : "")
             + "address or port. If it is online, make it renew, and see"
             + " kea.md#keep-the-relay-data-current. A firewall can also block neighbor discovery.");
+  }
+
+  /**
+   * Returns the only other port on which a link-local next hop answers. Many routers use fe80::1,
+   * so an address that another route has, or that answers on several ports, identifies nobody.
+   */
+  private Optional<HostInterface> findOtherPort(
+      Ipv6Address nextHop, HostInterface port, Optional<String> uplink)
+      throws InterruptedException {
+    // Only the first ones are probed, and a wrong cable is most likely in a nearby port.
+    List<Neighbor> candidates =
+        host.devices().stream()
+            .filter(other -> other.kind() == HostInterface.Kind.PORT && other.isUp())
+            .filter(other -> other.table() == port.table() && host.portOf(other).equals(other))
+            .filter(other -> !other.equals(host.portOf(port)))
+            .filter(other -> !uplink.equals(Optional.of(other.name())))
+            .sorted(Comparator.comparingInt(other -> Math.abs(other.index() - port.index())))
+            .map(other -> new Neighbor(nextHop, other))
+            .toList();
+    try {
+      if (!nextHop.isLinkLocal()
+          || candidates.isEmpty()
+          || !kernel.devicesVia(nextHop).stream().allMatch(port.name()::equals)) {
+        return Optional.empty();
+      }
+      List<Neighbor> answering = kernel.findAnswering(candidates);
+      return answering.size() == 1 ? Optional.of(answering.get(0).port()) : Optional.empty();
+    } catch (IOException e) {
+      out.println("   not checked: the next hop on other ports: " + e.getMessage());
+      return Optional.empty();
+    }
   }
 
   private void printCommands(Route route, HostInterface port) {

@@ -16,8 +16,11 @@ import bindery.routes.kernel.Route;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import org.junit.jupiter.api.Test;
 
 /** Tests what the report asks the kernel. ExplainRouteIT plants the faults in a real kernel. */
@@ -35,6 +38,10 @@ final class LastHopReportTest {
           RouteSamples.device("red1", 7, HostInterface.Kind.PORT, 10, "2001:db8:d::1/64"));
   private boolean isIpBroken;
   private boolean isDropped;
+  private BiPredicate<String, String> drops = (destination, source) -> false;
+  private Set<String> answeringPorts = Set.of("eth1");
+  private Set<String> portsViaNextHop = Set.of("eth1");
+  private final List<String> probedPorts = new ArrayList<>();
 
   /** A kernel that delivers every packet by the wanted route. */
   private final class WorkingKernel implements Forwarding {
@@ -50,11 +57,14 @@ final class LastHopReportTest {
     }
 
     @Override
-    public Lookup lookUp(Ipv6Address destination, Optional<String> input) throws IOException {
+    public Lookup lookUp(Ipv6Address destination, Ipv6Address source, Optional<String> input)
+        throws IOException {
       if (isIpBroken) {
         throw new IOException("broken");
       }
-      return isDropped ? new Dropped("Network is unreachable") : new Match(wanted);
+      return isDropped || drops.test(destination.toString(), source.toString())
+          ? new Dropped("Network is unreachable")
+          : new Match(wanted);
     }
 
     @Override
@@ -77,7 +87,18 @@ final class LastHopReportTest {
 
     @Override
     public boolean answers(Neighbor neighbor) {
-      return true;
+      return answeringPorts.contains(neighbor.port().name());
+    }
+
+    @Override
+    public List<Neighbor> findAnswering(List<Neighbor> candidates) {
+      candidates.forEach(candidate -> probedPorts.add(candidate.port().name()));
+      return candidates.stream().filter(this::answers).toList();
+    }
+
+    @Override
+    public Set<String> devicesVia(Ipv6Address nextHop) {
+      return portsViaNextHop;
     }
   }
 
@@ -175,5 +196,58 @@ final class LastHopReportTest {
 
     isIpBroken = true;
     assertThat(report(WANTED)).contains("ping -c 3 -M do -s MTU_MINUS_48 fe80::1%eth1");
+  }
+
+  @Test
+  void replies_thatOnlyThePrefixCannotSend_areAWarning() throws InterruptedException {
+    assertThat(report(WANTED)).contains("ok: a reply from 3fff::1 on eth1 to 2000::1 has a route");
+
+    drops = (destination, source) -> source.equals("3fff::1");
+    assertThat(report(WANTED))
+        .containsOnlyOnce("WARNING")
+        .containsSubsequence("WARNING: the kernel drops a reply from 3fff::1", "ip -6 rule");
+  }
+
+  @Test
+  void replies_withoutADefaultRoute_goToTheLargestRemoteNetwork() throws InterruptedException {
+    String[] fullTable = {
+      "2001:db8:1::/48 via fe80::9 dev core",
+      "2001:db8:f000::/36 via fe80::9 dev core",
+      "2001:db8::/32 via :: dev lo",
+      "2001:db8::/32 via fe80::9 dev core table 7",
+      "fc00::/7 via fe80::9 dev core"
+    };
+    drops = (destination, source) -> destination.equals("2000::1");
+    assertThat(report(WANTED, fullTable))
+        .doesNotContain("WARNING")
+        .contains(" to 2001:db8:f000::1 has a route");
+    assertThat(report(WANTED))
+        .doesNotContain("WARNING")
+        .contains("not checked: the route of a reply");
+
+    drops = drops.or((destination, source) -> source.equals("3fff::1"));
+    assertThat(report(WANTED, fullTable)).contains("WARNING: the kernel drops a reply");
+  }
+
+  @Test
+  void silentNextHop_thatAnswersOnAnotherPort_namesThatPort() throws InterruptedException {
+    answeringPorts = Set.of("eth2");
+
+    assertThat(report(WANTED))
+        .contains("WARNING: the next hop fe80::1 does not answer on eth1, but on eth2");
+    // Not the uplink, a session or a port of another VRF.
+    assertThat(probedPorts).containsExactly("eth2", "transit", "a'b");
+  }
+
+  @Test
+  void silentNextHop_withAnAddressThatOthersUse_namesNoOtherPort() throws InterruptedException {
+    answeringPorts = Set.of("eth2", "transit");
+    assertThat(report(WANTED)).contains("does not answer on eth1\n", "The customer is offline");
+
+    answeringPorts = Set.of("eth2");
+    portsViaNextHop = Set.of("eth1", "core");
+    probedPorts.clear();
+    assertThat(report(WANTED)).contains("does not answer on eth1\n");
+    assertThat(probedPorts).isEmpty();
   }
 }

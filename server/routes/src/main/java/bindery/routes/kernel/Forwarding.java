@@ -2,10 +2,18 @@ package bindery.routes.kernel;
 
 import bindery.model.Ipv6Address;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reports what the kernel would do with a packet for a customer. It changes no route. */
 public interface Forwarding {
+  /**
+   * Stands for a host on the Internet in a lookup, which sends no packet. It is global, so rules
+   * such as "from 2000::/3" apply, and it is unassigned, so rules for a particular network do not.
+   */
+  Ipv6Address REMOTE_ADDRESS = Ipv6Address.parse("2000::1");
+
   /** The result of a route lookup. */
   sealed interface Lookup {}
 
@@ -22,11 +30,15 @@ public interface Forwarding {
   boolean isEnabled(Optional<String> input) throws IOException;
 
   /**
-   * Looks up an address through the routing rules and tables, for a packet with a global source.
+   * Looks up a packet through the routing rules and tables.
    *
    * @param input the interface on which the packet arrives; empty for a packet from this host
    */
-  Lookup lookUp(Ipv6Address destination, Optional<String> input) throws IOException;
+  Lookup lookUp(Ipv6Address destination, Ipv6Address source, Optional<String> input)
+      throws IOException;
+
+  /** Returns the interfaces of all routes with this next hop. */
+  Set<String> devicesVia(Ipv6Address nextHop) throws IOException;
 
   boolean hasCarrier(String device) throws IOException;
 
@@ -41,7 +53,14 @@ public interface Forwarding {
   /**
    * Returns whether a neighbor answers neighbor discovery. Blocks for about a second.
    *
-   * @throws IOException also if the probe cannot be sent although the port has a carrier
+   * @throws IOException also if the probe cannot be sent although the port has a carrier, or needs
+   *     privileges
    */
   boolean answers(Neighbor neighbor) throws IOException, InterruptedException;
+
+  /**
+   * Returns the candidates that answer neighbor discovery. It probes only the first 8 to 256,
+   * depending on the free space in the kernel's neighbor table. Blocks for about a second.
+   */
+  List<Neighbor> findAnswering(List<Neighbor> candidates) throws IOException, InterruptedException;
 }

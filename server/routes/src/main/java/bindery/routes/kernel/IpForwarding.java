@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,10 +28,6 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
 
   // ip exits with this code if the kernel returns an error, and with others for its own errors.
   private static final int KERNEL_ERROR = 2;
-
-  // The source of a lookup, which sends no packet. It is global, so rules such as "from 2000::/3"
-  // apply, and it is unassigned, so rules for a particular network do not.
-  private static final String REMOTE_SOURCE = "2000::1";
 
   // An interface's own "forwarding" does not decide this. Recent kernels have "force_forwarding".
   @Override
@@ -52,11 +49,12 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
   }
 
   @Override
-  public Lookup lookUp(Ipv6Address destination, Optional<String> input) throws IOException {
+  public Lookup lookUp(Ipv6Address destination, Ipv6Address source, Optional<String> input)
+      throws IOException {
     List<String> arguments =
         new ArrayList<>(
             List.of("-N", "-j", "-6", "route", "get", "fibmatch", destination.toString()));
-    arguments.addAll(List.of("from", REMOTE_SOURCE));
+    arguments.addAll(List.of("from", source.toString()));
     input.ifPresent(name -> arguments.addAll(List.of("iif", name)));
     Process process = ip.start(arguments.toArray(String[]::new));
     CompletableFuture<IpBatchErrors> errors = IpCommand.readErrors(process);
@@ -77,6 +75,24 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
       throw new IOException("ip route get printed no route for " + destination + ": " + error);
     }
     return new Match(routes.get(0).route());
+  }
+
+  @Override
+  public Set<String> devicesVia(Ipv6Address nextHop) throws IOException {
+    Set<String> devices = new HashSet<>();
+    ip.list(
+        "routes",
+        in -> IpRouteParser.read(in, found -> devices.add(found.route().device()), reason -> {}),
+        "-N",
+        "-j",
+        "-6",
+        "route",
+        "show",
+        "table",
+        "all",
+        "via",
+        nextHop.toString());
+    return devices;
   }
 
   @Override
@@ -126,7 +142,12 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
   @Override
   public boolean answers(Neighbor neighbor) throws IOException, InterruptedException {
     List<SocketException> unsent = new ArrayList<>();
-    boolean hasAnswered = !new NeighborProbe(ip).probe(Set.of(neighbor), unsent::add).isEmpty();
+    NeighborProbe.Result result = new NeighborProbe(ip).probe(Set.of(neighbor), unsent::add);
+    if (result.isUnverified(neighbor)) {
+      throw new IOException(
+          "its neighbor entry is old, and cannot be reset without CAP_NET_ADMIN; run this command as root");
+    }
+    boolean hasAnswered = !result.isSilent(neighbor);
     if (!hasAnswered && !unsent.isEmpty() && hasCarrier(neighbor.port().name())) {
       throw new IOException(
           "cannot send the probe to UDP port %d (%s); a firewall may block it"
@@ -134,5 +155,14 @@ public record IpForwarding(IpCommand ip, Path settings) implements Forwarding {
           unsent.get(0));
     }
     return hasAnswered;
+  }
+
+  @Override
+  public List<Neighbor> findAnswering(List<Neighbor> candidates)
+      throws IOException, InterruptedException {
+    NeighborProbe probe = new NeighborProbe(ip);
+    List<Neighbor> batch = candidates.stream().limit(probe.batchSize()).toList();
+    NeighborProbe.Result result = probe.probe(Set.copyOf(batch), failure -> {});
+    return batch.stream().filter(result::isReachable).toList();
   }
 }

@@ -53,6 +53,25 @@ public record NeighborProbe(IpCommand ip) {
   private static final Set<String> STATIC = Set.of("PERMANENT", "NOARP");
   private static final Set<String> SILENT = Set.of("", "NONE", "INCOMPLETE", "PROBE", "FAILED");
 
+  /**
+   * Holds the states of the kernel's entries after a probe.
+   *
+   * @param isReset whether the old entries could be reset, without which the kernel does not ask
+   */
+  record Result(Map<Neighbor, String> states, boolean isReset) {
+    boolean isSilent(Neighbor neighbor) {
+      return NeighborProbe.isSilent(states, neighbor);
+    }
+
+    boolean isReachable(Neighbor neighbor) {
+      return "REACHABLE".equals(states.get(neighbor));
+    }
+
+    boolean isUnverified(Neighbor neighbor) {
+      return !isReset && UNVERIFIED.contains(states.getOrDefault(neighbor, ""));
+    }
+  }
+
   /** Returns how many neighbors to probe at once, from the free space in the kernel's table. */
   public int batchSize() throws IOException {
     StringBuilder header = new StringBuilder();
@@ -77,19 +96,20 @@ public record NeighborProbe(IpCommand ip) {
 
   /** Probes the neighbors, and returns those that answer. Blocks for about a second. */
   public Set<Neighbor> probe(Set<Neighbor> neighbors) throws IOException, InterruptedException {
-    return probe(neighbors, failure -> {});
+    Result result = probe(neighbors, failure -> {});
+    return neighbors.stream().filter(one -> !result.isSilent(one)).collect(Collectors.toSet());
   }
 
   /**
-   * Probes the neighbors, and returns those that answer.
+   * Probes the neighbors.
    *
    * @param onUnsent receives the error of each datagram that the kernel refuses to send
    */
-  Set<Neighbor> probe(Set<Neighbor> neighbors, Consumer<SocketException> onUnsent)
+  Result probe(Set<Neighbor> neighbors, Consumer<SocketException> onUnsent)
       throws IOException, InterruptedException {
     Map<Neighbor, String> before = readStates(neighbors);
     // An old entry may belong to a client that has left, and the kernel would trust it for 5 s.
-    change("neighbor change %s nud probe", before, UNVERIFIED::contains);
+    boolean isReset = change("neighbor change %s nud probe", before, UNVERIFIED::contains);
     try {
       for (Neighbor neighbor : neighbors) {
         if (isSilent(before, neighbor)) {
@@ -97,12 +117,11 @@ public record NeighborProbe(IpCommand ip) {
         }
       }
       TimeUnit.MILLISECONDS.sleep(WAIT_MILLIS);
-      Map<Neighbor, String> after = readStates(neighbors);
-      return neighbors.stream().filter(one -> !isSilent(after, one)).collect(Collectors.toSet());
+      return new Result(readStates(neighbors), isReset);
     } finally {
       Set<Neighbor> created =
           neighbors.stream().filter(one -> !before.containsKey(one)).collect(Collectors.toSet());
-      change("neighbor del %s", readStates(created), state -> true);
+      var unused = change("neighbor del %s", readStates(created), state -> true);
     }
   }
 
@@ -130,8 +149,8 @@ public record NeighborProbe(IpCommand ip) {
 
   // Even with -force, ip exits at the first neighbor command that the kernel refuses, and an entry
   // can disappear at any time. So this names only listed entries, and retries the rest. It then
-  // gives up silently, because a dry run may be unprivileged.
-  private void change(String format, Map<Neighbor, String> listed, Predicate<String> needsChange)
+  // returns false, because a dry run may be unprivileged.
+  private boolean change(String format, Map<Neighbor, String> listed, Predicate<String> needsChange)
       throws IOException {
     Map<Neighbor, String> states = listed;
     for (int attempt = 0; attempt < CHANGE_ATTEMPTS; attempt++) {
@@ -141,10 +160,11 @@ public record NeighborProbe(IpCommand ip) {
               .map(entry -> format.formatted(entry.getKey()))
               .toList();
       if (lines.isEmpty() || runBatch(lines)) {
-        return;
+        return true;
       }
       states = readStates(states.keySet());
     }
+    return false;
   }
 
   private boolean runBatch(List<String> lines) throws IOException {

@@ -37,7 +37,10 @@ final class IpForwardingTest {
         echo '[{"dst":"3fff::/56","gateway":"fe80::1","dev":"eth1","protocol":"154","metric":2048}]'
         """;
 
-    assertThat(withIp(script).lookUp(Ipv6Address.parse("3fff::1"), Optional.of("eth0")))
+    assertThat(
+            withIp(script)
+                .lookUp(
+                    Ipv6Address.parse("3fff::1"), Forwarding.REMOTE_ADDRESS, Optional.of("eth0")))
         .isInstanceOf(Forwarding.Match.class);
   }
 
@@ -53,5 +56,19 @@ final class IpForwardingTest {
   @Test
   void mtu_isThatOfTheInterface() throws IOException {
     assertThat(withPortFlag("LOWER_UP").mtu("eth1")).isEqualTo(1_492);
+  }
+
+  @Test
+  void probe_ofAStaleEntryThatCannotBeReset_provesNothing() {
+    IpForwarding unprivileged =
+        withIp(
+            """
+            [ "$3" != -batch ] || { cat >/dev/null; exit 2; }
+            echo '[{"dst":"fe80::7","dev":"lo","state":["STALE"]}]'
+            """);
+
+    assertThatThrownBy(() -> unprivileged.answers(UNREACHABLE))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining("as root");
   }
 }
