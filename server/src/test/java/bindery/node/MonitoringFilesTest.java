@@ -133,4 +133,16 @@ final class MonitoringFilesTest {
     assertThat(tested)
         .containsAll(rules().stream().map(rule -> rule.get("alert").asText()).toList());
   }
+
+  // A range query would also show each series that has ended, with its last value.
+  @Test
+  void dashboard_panelsWithOneValue_showThePresent() throws IOException {
+    for (JsonNode panel : new ObjectMapper().readTree(DASHBOARD.toFile()).get("panels")) {
+      if (panel.get("type").asText().equals("stat")) {
+        assertThat(panel.get("targets"))
+            .as(panel.get("title").asText())
+            .allMatch(target -> target.path("instant").asBoolean());
+      }
+    }
+  }
 }
