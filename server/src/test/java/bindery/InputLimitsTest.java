@@ -58,6 +58,11 @@ final class InputLimitsTest {
     "node --check --config FILE, 1 MiB",
     "cert show FILE, 16 MiB",
     "feed kea-ha --check --kea http://127.0.0.1:1 --kea-user u --kea-password-file FILE, 4 KiB",
+    "feed kea-csv FILE, binary data",
+    "feed kea-csv --follow FILE, binary data",
+    "feed dhcpd FILE, binary data",
+    "feed json FILE, binary data",
+    "link import-kea FILE, binary data",
     "snapshot verify FILE, not a snapshot",
     "snapshot restore FILE --data DIR/data --node n1, not a snapshot"
   })

@@ -123,11 +123,10 @@ final class KeaLeaseFile implements Closeable {
     if (columns != null) {
       return true;
     }
+    checkSignature(); // first, because a large file of another kind may have no line feed
     if (nextLine()) {
-      checkSignature();
       columns = LeaseFileColumns.parseHeader(name + ":" + lines.lineNumber(), header());
     } else if (lines.hasPartialLine()) {
-      checkSignature();
       String part = header();
       if (lines.isTooLong() || !(HEADER_START.startsWith(part) || part.startsWith(HEADER_START))) {
         throw new KeaFormatException(name + ": no header line (expected address,duid,...)");
@@ -391,7 +390,8 @@ final class KeaLeaseFile implements Closeable {
   }
 
   /** Returns the raw lines from the start of the file. Call it only before {@link #readHeader}. */
-  LineReader rewind() throws IOException {
+  LineReader rewind() throws IOException, KeaFormatException {
+    checkSignature();
     seek(0, 0);
     return lines;
   }

@@ -51,20 +51,15 @@ public final class RecentGrants {
   private final Object fileLock = new Object();
 
   // In the order of their arrival.
-  @GuardedBy("this")
-  private final Map<LeaseKey, Grant> grants = new LinkedHashMap<>();
+  @GuardedBy("this") private final Map<LeaseKey, Grant> grants = new LinkedHashMap<>();
 
-  @GuardedBy("this")
-  private final Deque<Grant> ofLastSecond = new ArrayDeque<>();
+  @GuardedBy("this") private final Deque<Grant> ofLastSecond = new ArrayDeque<>();
 
-  @GuardedBy("this")
-  private long endedCltt;
+  @GuardedBy("this") private long endedCltt;
 
-  @GuardedBy("fileLock")
-  private List<Grant> saved;
+  @GuardedBy("fileLock") private List<Grant> saved;
 
-  @GuardedBy("fileLock")
-  private boolean hasFailed;
+  @GuardedBy("fileLock") private boolean hasFailed;
 
   /**
    * Describes one grant or renewal.
@@ -132,8 +127,7 @@ public final class RecentGrants {
     }
   }
 
-  @GuardedBy("this")
-  private void add(Grant grant) {
+  @GuardedBy("this") private void add(Grant grant) {
     if (!ofLastSecond.isEmpty() && ofLastSecond.element().cltt() != grant.cltt()) {
       ofLastSecond.clear();
     } else if (ofLastSecond.size() == GRANTS_PER_SECOND) {
