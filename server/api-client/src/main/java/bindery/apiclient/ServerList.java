@@ -47,8 +47,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServerList implements AutoCloseable {
   /**
-   * How long one server may take to accept a connection before the next is tried. A list of one
-   * server waits for the call's whole deadline instead. The DNS lookup has its own limit.
+   * How long one server may take to accept a connection by default, before the next is tried. The
+   * DNS lookup has its own limit.
    */
   public static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
@@ -79,6 +79,8 @@ public final class ServerList implements AutoCloseable {
   private final Diagnoser diagnoser;
   private final Duration lookupTimeout;
   private final List<NameResolverExecutor> lookups; // one for each address
+
+  private volatile Duration connectTimeout = CONNECT_TIMEOUT;
 
   @GuardedBy("this")
   private final @Nullable ManagedChannel[] channels;
@@ -159,6 +161,11 @@ public final class ServerList implements AutoCloseable {
       servers.channels[0] = channel;
     }
     return servers;
+  }
+
+  /** Replaces {@link #CONNECT_TIMEOUT} for this list. */
+  public void setConnectTimeout(Duration timeout) {
+    connectTimeout = timeout;
   }
 
   /** Explains why a server cannot be called, for error messages. */
@@ -343,7 +350,7 @@ public final class ServerList implements AutoCloseable {
   private @Nullable String checkConnection(Server server, Duration deadline)
       throws InterruptedException {
     ManagedChannel channel = server.channel();
-    Duration timeout = addresses.size() == 1 ? deadline : min(deadline, CONNECT_TIMEOUT);
+    Duration timeout = min(deadline, connectTimeout);
     if (!awaitLookup(server)) {
       return DnsLookup.describeTimeout(lookupTimeout) + connectionHints(server);
     }

@@ -43,7 +43,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class ServerListTest {
@@ -78,19 +77,6 @@ final class ServerListTest {
         ServerList.Effect.READ,
         Duration.ofSeconds(30),
         channel -> AdminGrpc.newBlockingStub(channel).status(StatusRequest.getDefaultInstance()));
-  }
-
-  // An overloaded host accepts the connection, and is slow to answer.
-  @Test
-  @Tag("slow")
-  void call_onlyServerIsSilent_waitsForTheCallersTimeout() throws Exception {
-    Duration timeout = ServerList.CONNECT_TIMEOUT.plusMillis(100);
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerList servers =
-            new ServerList(List.of(new HostPort("127.0.0.1", silent.getLocalPort())))) {
-      assertThatThrownBy(() -> new AdminClient(servers, timeout).status())
-          .hasMessageContaining("no connection within 5100ms");
-    }
   }
 
   // The server accepts the call and never responds, like a node with a stalled disk.

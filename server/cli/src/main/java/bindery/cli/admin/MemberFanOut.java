@@ -51,7 +51,9 @@ final class MemberFanOut {
                 List<ServerList> nodes = new ArrayList<>(api.individualServers());
                 others.forEach(
                     (address, name) ->
-                        nodes.add(local.get().connect(name, address, api.timeout())));
+                        nodes.add(
+                            api.limitConnection(
+                                local.get().connect(name, address, api.timeout()))));
                 return nodes;
               },
               api.timeout(),

@@ -19,6 +19,8 @@ import picocli.CommandLine.Spec;
 
 /** Holds the server, timeout and TLS options shared by all commands that call the gRPC API. */
 public final class ApiArguments {
+  private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
   @Option(
       names = "--server",
       paramLabel = "HOST:PORT",
@@ -36,8 +38,9 @@ public final class ApiArguments {
       names = "--timeout",
       paramLabel = "DURATION",
       defaultValue = "60s",
-      description = "Gives up after this time without progress. Default: ${DEFAULT-VALUE}.")
-  private Duration timeout = Duration.ofSeconds(60);
+      description =
+          "Gives up after this time without progress. Default: ${DEFAULT-VALUE}, and 5s for a connection.")
+  private Duration timeout = TIMEOUT_DEFAULT;
 
   @Mixin private TlsArguments tls = new TlsArguments();
 
@@ -99,10 +102,24 @@ public final class ApiArguments {
   private ServerList serverList(List<HostPort> addresses) {
     Optional<LocalNode> node = localNode();
     if (node.isPresent()) {
-      return node.get().connect(timeout);
+      return limitConnection(node.get().connect(timeout));
     }
     ApiSecurity security = tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
-    return new ServerList(addresses, security, new WrongPortDiagnoser(security != null), timeout);
+    ServerList list =
+        new ServerList(addresses, security, new WrongPortDiagnoser(security != null), timeout);
+    return addresses.size() == 1 ? limitConnection(list) : list;
+  }
+
+  /**
+   * Lets the connection to a single server take as long as the user's {@code --timeout}. The
+   * default does not apply, because a host that is down would delay each status by a minute.
+   */
+  public ServerList limitConnection(ServerList server) {
+    if (!timeout.equals(TIMEOUT_DEFAULT)
+        || spec.commandLine().getParseResult().hasMatchedOption("--timeout")) {
+      server.setConnectTimeout(timeout);
+    }
+    return server;
   }
 
   public Duration timeout() {

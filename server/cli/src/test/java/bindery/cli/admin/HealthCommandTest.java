@@ -15,10 +15,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 final class HealthCommandTest {
@@ -73,6 +76,19 @@ final class HealthCommandTest {
     arguments[1] = "--server=" + first.address() + "," + second.address();
     System.arraycopy(more, 0, arguments, 2, more.length);
     return CommandRun.of(arguments);
+  }
+
+  // An overloaded or frozen host accepts the connection, and does not answer.
+  @Test
+  @Tag("slow")
+  void silentServer_isAwaitedLongerOnlyWithTimeoutOption() throws Exception {
+    try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+      String server = "127.0.0.1:" + silent.getLocalPort();
+      assertThat(CommandRun.of("health", "--server", server).err())
+          .contains("no connection within 5s");
+      assertThat(CommandRun.of("health", "--server", server, "--timeout", "5100ms").err())
+          .contains("no connection within 5100ms");
+    }
   }
 
   @Test
