@@ -83,27 +83,26 @@ need_faults() {
   need_program faketime faketime
 }
 
-# need_machines: installs what the tests need to install the Debian package in containers that run systemd.
+# need_machines: creates the roots of Debian 12 and 13 for the containers in which the tests install the Debian package.
+# The containers cannot reach a mirror, so each root has every package that the guide needs.
 need_machines() {
-  local package
-  # The containers cannot reach a mirror, so the package's dependencies must be installed here, not only on the PATH.
-  for package in adduser default-jre-headless systemd; do
-    dpkg-query -W -f '${Status}\n' "$package" 2>/dev/null | grep -q '^install ok' || need_package "$package"
+  local suite root
+  local packages=systemd,systemd-sysv,dbus,adduser,iproute2,procps,curl,man-db,openssh-server,default-jre-headless,kea-dhcp6-server
+  for suite in bookworm trixie; do
+    root=${MACHINE_ROOTS:-/var/cache/bindery/machines}/$suite
+    [ "$(cat "$root.packages" 2>/dev/null)" = "$packages" ] && continue
+    need_program debootstrap debootstrap
+    rm -rf --one-file-system "$root"
+    mkdir -p "$root"
+    # debootstrap cannot resolve Ansible's dependencies.
+    if ! { unshare --mount debootstrap --variant=minbase --include="$packages" "$suite" "$root" "$(debian_mirror)" &&
+      chroot "$root" apt-get install -y --no-install-recommends ansible-core; } >"$root.log" 2>&1; then
+      tail -5 "$root.log" >&2
+      echo "Error: cannot create a root of Debian $suite (expected a Debian mirror that has it)" >&2
+      exit 1
+    fi
+    echo "$packages" >"$root.packages"
   done
-  # The pilot runs on Debian 13, with its Kea, Java and systemd.
-  local root=${MACHINE_ROOTS:-/var/cache/bindery/machines}/trixie
-  [ -d "$root" ] && return
-  need_program debootstrap debootstrap
-  rm -rf --one-file-system "$root.new"
-  mkdir -p "$root.new"
-  if ! unshare --mount debootstrap --variant=minbase \
-      --include=systemd,systemd-sysv,dbus,adduser,iproute2,procps,default-jre-headless,kea-dhcp6-server \
-      trixie "$root.new" "$(debian_mirror)" >"$root.log" 2>&1; then
-    tail -5 "$root.log" >&2
-    echo "Error: cannot create a root of Debian 13 (expected a Debian mirror that has trixie)" >&2
-    exit 1
-  fi
-  mv "$root.new" "$root"
 }
 
 # need_guest_kernel: installs User-Mode Linux, which has VRF, VLAN and MPLS support, and modprobe for its modules.

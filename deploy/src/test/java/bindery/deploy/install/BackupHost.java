@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.deploy.testbed.DocCommands;
 import java.time.Duration;
-import java.util.List;
 
 /** Tests the backup service and its timer under systemd. */
 final class BackupHost {
@@ -15,15 +14,13 @@ final class BackupHost {
 
   private final SystemdContainer machine;
 
-  /** Uses a machine that has the package and the CA. */
+  /** Uses a machine that has the package and the operator's archive. */
   BackupHost(SystemdContainer machine) {
     this.machine = machine;
   }
 
   /** Schedules backups with the commands of docs/maintain.md. */
-  void followGuide(List<DocCommands.Step> guide) {
-    DocCommands.Step step =
-        guide.stream().filter(each -> each.target().equals("backup")).findFirst().orElseThrow();
+  void followGuide(DocCommands.Step step) {
     step.assertOutput(machine.runChecked(step.commands()));
     checkTimerIsActive();
     assertThat(machine.runChecked("stat -c '%a %U' " + SNAPSHOTS + " " + SNAPSHOTS + "/*").lines())

@@ -1,57 +1,72 @@
 package bindery.deploy.install;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
+import bindery.deploy.testbed.DocCommands;
+import bindery.deploy.testbed.kea.KeaAppArmor;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Boots the machines of docs/install.md. Each can copy files to the earlier ones. */
+/** Boots the machines of docs/install.md. Root can log in to each from the others, with SSH. */
 final class GuideMachines {
-  // Replaces scp, since no sshd runs here: scp FILE... root@HOST:DIR.
-  private static final String SCP =
+  static final List<String> NODES = List.of("n1", "n2", "n3");
+  static final List<String> ALL = List.of("n1", "n2", "n3", "kea1", "admin");
+
+  private static final Map<String, Integer> NUMBERS =
+      Map.of("n1", 1, "n2", 2, "n3", 3, "n4", 4, "kea1", 5, "admin", 9);
+
+  // All machines have the host key of their image, so root uses that key too. They run no login
+  // manager, which PAM would call.
+  private static final String SSH_SETUP =
       """
-      #!/bin/sh
-      set -eu
-      for to in "$@"; do :; done
-      host=${to#root@}
-      while [ $# -gt 1 ]; do cp "$1" "/machines/${host%%:*}${host#*:}"; shift; done
+      install -D -m 0600 /etc/ssh/ssh_host_ed25519_key /root/.ssh/id_ed25519
+      ssh-keygen -y -f /root/.ssh/id_ed25519 > /root/.ssh/authorized_keys
+      printf 'StrictHostKeyChecking accept-new\\nLogLevel ERROR\\n' > /root/.ssh/config
+      echo 'UsePAM no' > /etc/ssh/sshd_config.d/test.conf
+      systemctl start ssh
       """;
 
-  private static final Map<String, String> ADDRESSES = new LinkedHashMap<>();
-
-  static {
-    ADDRESSES.put("n1", "10.0.0.1");
-    ADDRESSES.put("n2", "10.0.0.2");
-    ADDRESSES.put("n3", "10.0.0.3");
-    ADDRESSES.put("kea1", "10.0.0.5");
-    ADDRESSES.put("admin", "10.0.0.9");
-  }
-
-  private final Map<String, SystemdContainer> machines = new LinkedHashMap<>();
+  private final Path image;
+  private final Path directory;
+  private final Map<String, Path> bindMounts;
+  private final Map<String, SystemdContainer> machines = new HashMap<>();
 
   /** Boots all machines from one image, with the Debian package and other files by their path. */
   GuideMachines(Path image, Path directory, Path deb, Map<String, Path> files) throws IOException {
-    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
-    ADDRESSES.forEach((name, address) -> hosts.append(address + " " + name + "\n"));
+    this.image = image;
+    this.directory = directory;
     SystemdContainer.prepareNetwork();
-    Map<String, Path> bindMounts = new HashMap<>(files);
+    bindMounts = new HashMap<>(files);
     // The guide names the amd64 package, whatever this host's architecture.
     bindMounts.put("/root/" + deb.getFileName().toString().replace("_arm64", "_amd64"), deb);
-    for (Map.Entry<String, String> entry : ADDRESSES.entrySet()) {
-      String name = entry.getKey();
-      SystemdContainer machine =
-          SystemdContainer.boot(
-              image, directory.resolve(name), name, entry.getValue(), hosts.toString(), bindMounts);
-      machines.put(name, machine);
-      bindMounts.put("/machines/" + name, machine.root());
-      Path scp = Files.writeString(machine.root().resolve("usr/local/bin/scp"), SCP);
-      assertThat(scp.toFile().setExecutable(true)).isTrue();
+    for (String name : ALL) {
+      boot(name);
     }
+  }
+
+  /** Boots a machine. Only n4 is not running at first. */
+  void boot(String name) throws IOException {
+    StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
+    NUMBERS.forEach((host, number) -> hosts.append("10.0.0." + number + " " + host + "\n"));
+    SystemdContainer machine =
+        SystemdContainer.boot(
+            image,
+            directory.resolve(name),
+            name,
+            "10.0.0." + NUMBERS.get(name),
+            hosts.toString(),
+            bindMounts);
+    machine.runChecked(SSH_SETUP);
+    if (name.startsWith("n")) {
+      machine.runChecked("ip address add " + queryAddress(name) + "/64 dev eth0 nodad");
+    }
+    machines.put(name, machine);
+  }
+
+  /** Returns the address at which routers query a node. */
+  static String queryAddress(String node) {
+    return "2001:db8:ff::1" + NUMBERS.get(node);
   }
 
   SystemdContainer get(String name) {
@@ -63,6 +78,48 @@ final class GuideMachines {
   }
 
   List<SystemdContainer> nodes() {
-    return List.of(get("n1"), get("n2"), get("n3"));
+    return NODES.stream().map(this::get).toList();
+  }
+
+  /** Returns the hosts that run a block of the guide. */
+  static List<String> hostsOf(DocCommands.Step step) {
+    return switch (step.target()) {
+      case "all", "deb" -> ALL;
+      case "nodes", "bootstrap" -> NODES;
+      case "n1", "kea1" -> List.of(step.target());
+      default -> List.of("admin");
+    };
+  }
+
+  void run(DocCommands.Step step) {
+    run(step, hostsOf(step));
+  }
+
+  /**
+   * Runs a block on these hosts at once, and checks the output of the first. The operator's shell
+   * stays in the cluster's directory. A block that checks the cluster is repeated until it passes.
+   */
+  void run(DocCommands.Step step, List<String> hosts) {
+    DocCommands.Step inDirectory =
+        new DocCommands.Step(
+            step.target(),
+            "[ ! -d edge-north ] || cd edge-north\n" + step.commands(),
+            step.expectedOutput());
+    if (step.commands().contains("bindery health") || step.commands().endsWith("status\n")) {
+      KeaGuide.runStep(get(hosts.get(0)), inDirectory);
+      return;
+    }
+    String commands = KeaAppArmor.confine(inDirectory.commands());
+    step.assertOutput(
+        hosts.parallelStream().map(host -> get(host).runChecked(commands)).toList().get(0));
+  }
+
+  /** Runs commands on admin, in the shell that docs/maintain.md describes. */
+  String operate(String commands) {
+    return get("admin").runChecked("cd ~/edge-north && . /etc/bindery/operator.env\n" + commands);
+  }
+
+  void operate(DocCommands.Step step) {
+    step.assertOutput(operate(step.commands()));
   }
 }

@@ -14,11 +14,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands of docs/install.md and docs/kea.md on simulated machines, then tests the
+ * Runs the commands of docs/install.md and docs/kea.md on simulated Debian 12 machines, then tests the
  * services through crashes, upgrade and purge: {@code InstallRun DIR DOCS PACKAGES}. Exits with 1
  * if a check fails.
  *
  * <p>The machines n3 and kea1 are installed from the tar, the others from the Debian package.
+ * n3 has its own data directory.
  */
 final class InstallRun {
   private static final String PREFIX = "3fff:0:100::/56";
@@ -42,27 +43,24 @@ final class InstallRun {
             find(packages, "bindery-routes_.*"),
             NEXT,
             next);
-    machines = new GuideMachines(Path.of("/"), directory, deb, files);
+    machines = new GuideMachines(SystemdContainer.DEBIAN_12, directory, deb, files);
   }
 
   public static void main(String[] arguments) throws Exception {
     InstallRun run = new InstallRun(Path.of(arguments[0]), Path.of(arguments[2]));
     Path docs = Path.of(arguments[1]);
-    List<DocCommands.Step> guide = DocCommands.read(docs.resolve("install.md"));
-    run.runGuide(guide);
-    run.checkNodeShells();
+    run.runGuide(docs);
     run.checkKeaGuide(docs.resolve("kea.md"));
     run.feedTestBinding();
     run.checkBothLeasequeryPorts();
-    List<DocCommands.Step> maintenance = DocCommands.read(docs.resolve("maintain.md"));
-    run.checkSystemdService(maintenance);
+    Path maintenance = docs.resolve("maintain.md");
+    run.checkSystemdService(DocCommands.read(maintenance));
     BackupHost backups = new BackupHost(run.machines.get("admin"));
-    backups.followGuide(maintenance);
+    backups.followGuide(DocCommands.first(maintenance, "backup"));
     backups.checkRotationAndFailure();
-    run.checkRenewal(firstStep(maintenance, "renewal"));
     run.checkReinstall();
     run.checkTlsDirectoryRepair();
-    run.checkRollingUpgrade(firstStep(DocCommands.read(docs.resolve("upgrade.md")), "upgrade"));
+    run.checkRollingUpgrade(DocCommands.first(docs.resolve("upgrade.md"), "upgrade"));
     run.checkRelayPackage();
     run.checkKeaFeeders(backups);
     run.checkPurge();
@@ -77,72 +75,53 @@ final class InstallRun {
     }
   }
 
-  private static DocCommands.Step firstStep(List<DocCommands.Step> page, String target) {
-    return page.stream().filter(step -> step.target().equals(target)).findFirst().orElseThrow();
-  }
-
-  // Runs the guide's steps for a new cluster.
-  private void runGuide(List<DocCommands.Step> page) {
-    for (DocCommands.Step step : page) {
-      if (List.of("pilot", "restoring", "joining", "moving").contains(step.target())) {
-        continue; // PilotRun follows this branch
+  // Runs the guide until the nodes have started. GuideRun follows it without changes.
+  private void runGuide(Path docs) throws IOException {
+    List<DocCommands.Step> guide = DocCommands.read(docs.resolve("install.md"));
+    machines.run(guide.get(0), List.of("n1", "n2", "admin"));
+    machines.run(DocCommands.first(docs.resolve("reference/tar.md"), "tar"), List.of("n3", "kea1"));
+    machines.get("n3").runChecked("install -d -o bindery -g bindery '/srv/lease data'");
+    for (DocCommands.Step step : guide.subList(1, guide.size())) {
+      if (step.target().equals("kea1")) {
+        break;
       }
-      List<SystemdContainer> targets =
-          switch (step.target()) {
-            case "deb" -> List.of(machines.get("n1"), machines.get("n2"), machines.get("admin"));
-            case "tar" -> List.of(machines.get("n3"), machines.get("kea1"));
-            case "nodes", "bootstrap" -> machines.nodes();
-            default -> List.of(machines.get(step.target()));
-          };
-      if (step.commands().strip().endsWith("\nbindery status")) {
-        // As the guide says, repeat it until all nodes are ready.
-        await()
-            .atMost(TIMEOUT)
-            .untilAsserted(() -> step.assertOutput(targets.get(0).runChecked(step.commands())));
-        continue;
-      }
-      List<String> printed =
-          targets.parallelStream().map(machine -> machine.runChecked(step.commands())).toList();
-      step.assertOutput(printed.get(0)); // the guide shows only the first node's output
+      String commands =
+          step.commands()
+              .replace("n3: 10.0.0.3", "n3: { address: 10.0.0.3, options: { data: /srv/lease data } }")
+              .replace("\nEND", "\noptions: { leasequery: { tls-listen: \"[::]:5473\" } }\nEND");
+      machines.run(new DocCommands.Step(step.target(), commands, step.expectedOutput()));
     }
-  }
-
-  // A login shell on a node can follow the runbooks, but cannot change the cluster.
-  private void checkNodeShells() {
-    for (SystemdContainer node : machines.nodes()) {
-      node.runChecked("bash --login -c 'bindery health'");
-      assertThat(node.run("bash --login -c 'bindery settings set --sweep-limit 20%'").exit())
-          .isEqualTo(5);
-    }
+    assertThat(property(machines.get("n1"), "RequiresMountsFor")).contains("/var/lib/bindery");
+    assertThat(property(machines.get("n3"), "RequiresMountsFor")).contains("/srv/lease data");
   }
 
   // Feeds the cluster from Kea, then undoes that as the guide says.
   private void checkKeaGuide(Path page) throws IOException {
     SystemdContainer kea = machines.get("kea1");
-    new KeaGuide(machines.get("admin"), kea).follow(page);
+    new KeaGuide(machines).follow(page);
     kea.runChecked(
         "systemctl disable --now bindery-kea-ha@kea1 && systemctl stop kea-dhcp6-server");
-    admin("bindery source remove kea1 --server n1", "alice");
+    admin("bindery source remove kea1 --server n1", "operator");
     await()
         .atMost(TIMEOUT)
         .until(() -> query(machines.get("n1")).contains("no bindings have been received"));
-    admin("bindery link delete kea1/1 --server n1", "alice");
+    admin("bindery link delete kea1/1 --server n1", "operator");
   }
 
   // The remaining checks need a binding to query.
   private void feedTestBinding() {
-    admin("bindery link put a 2001:db8:a::/64 --server n1", "alice");
+    admin("bindery link put a 2001:db8:a::/64 --server n1", "operator");
     feed(PREFIX, 1_764_000_001);
   }
 
-  // The guide's configuration lets admin query on port 547, and with TLS on port 5473.
+  // The description lets admin query on port 547, and with TLS on port 5473.
   private void checkBothLeasequeryPorts() {
     String output =
         machines
             .get("admin")
             .runChecked(
                 """
-            . ~/edge-north/alice.env
+            . /etc/bindery/operator.env
             bindery query link 2001:db8:a::1 --server n3
             bindery query relay 0003000102005e1000aa --tls --server n1
             """);
@@ -205,16 +184,6 @@ final class InstallRun {
         "cp good /etc/bindery/bindery.yaml && systemctl reset-failed && systemctl start bindery");
   }
 
-  private void checkRenewal(DocCommands.Step renewal) {
-    renewal.assertOutput(machines.get("admin").runChecked(renewal.commands()));
-    for (SystemdContainer node : machines.nodes()) {
-      await()
-          .atMost(TIMEOUT)
-          .until(
-              () -> node.runChecked("journalctl -u bindery -o cat").contains("event=tls_reloaded"));
-    }
-  }
-
   private void checkReinstall() {
     SystemdContainer node = machines.get("n1");
     String configured = node.runChecked("cat /etc/bindery/bindery.yaml");
@@ -271,7 +240,7 @@ final class InstallRun {
     }
     assertThat(first.runChecked("cat /etc/default/bindery")).contains(options);
     assertThat(commandLine(first)).contains("-Xmx600m");
-    admin("bindery hash --server n1 --server n2 --server n3", "alice");
+    admin("bindery hash --server n1 --server n2 --server n3", "operator");
   }
 
   private static void upgradePackage(SystemdContainer node) {
@@ -316,7 +285,7 @@ final class InstallRun {
         END
         """
             .formatted(prefix, cltt),
-        "kea-1");
+        "kea1");
   }
 
   // Installs the relay package beside the main one.
@@ -355,9 +324,7 @@ final class InstallRun {
     assertThat(node.run("command -v bindery").exit()).isNotZero();
     node.runChecked("test ! -e /etc/bindery/bindery.yaml && test -e /etc/bindery/tls/n1.key");
     assertThat(node.runChecked("ls /var/lib/bindery")).isNotBlank();
-    // The guide's drop-in belongs to the operator, so the package leaves it.
-    assertThat(node.runChecked("find /etc/systemd/system -name 'bindery*'").lines())
-        .containsExactly("/etc/systemd/system/bindery.service.d");
+    assertThat(node.runChecked("find /etc/systemd/system -name 'bindery*'")).isEmpty();
     // The other nodes keep answering.
     assertThat(query(machines.get("n2"))).contains(PREFIX);
   }

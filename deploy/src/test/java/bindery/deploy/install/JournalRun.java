@@ -27,7 +27,7 @@ final class JournalRun {
     SystemdContainer.prepareNetwork();
     SystemdContainer node =
         SystemdContainer.boot(
-            Path.of("/"),
+            SystemdContainer.DEBIAN_12,
             Path.of(arguments[0], "n1"),
             "n1",
             "10.0.0.1",

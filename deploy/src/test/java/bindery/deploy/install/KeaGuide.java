@@ -36,20 +36,26 @@ final class KeaGuide {
       systemctl start kea-dhcp6-server
       """;
 
+  private final GuideMachines machines;
   private final SystemdContainer kea;
   private final Map<String, SystemdContainer> targets;
 
-  /** Uses two machines on which the steps of docs/install.md have been run. */
-  KeaGuide(SystemdContainer admin, SystemdContainer kea) {
-    this.kea = kea;
-    this.targets = Map.of("admin", admin, "kea", kea);
+  /** Uses machines on which docs/install.md has been followed until the nodes run. */
+  KeaGuide(GuideMachines machines) {
+    this.machines = machines;
+    kea = machines.get("kea1");
+    targets = Map.of("admin", machines.get("admin"), "kea", kea);
   }
 
-  /** Runs the blocks for these two machines in order, and checks their output. */
+  /** Runs the blocks for admin and for Kea's host in order, and checks their output. */
   void follow(Path page) throws IOException {
     kea.runChecked(KEA_SETUP);
     Iterator<String> settings =
         DocCommands.keaSettings(page, kea.runChecked("kea-dhcp6 -v")).iterator();
+    Iterator<String> sources =
+        DocCommands.blocks(page, "yaml").stream()
+            .filter(block -> block.startsWith("sources:"))
+            .iterator();
     for (DocCommands.Step step : DocCommands.read(page)) {
       SystemdContainer machine = targets.get(step.target());
       if (machine == null) {
@@ -58,9 +64,24 @@ final class KeaGuide {
       if (KeaAppArmor.testsConfig(step.commands())) {
         addToKeaConfig(kea, settings.next());
       }
+      if (step.commands().matches("(?s).*(enable --now|restart) bindery-kea-ha@.*")) {
+        describeSources(sources.next());
+      }
       runStep(machine, step);
     }
     checkFeederRunsAsKea();
+  }
+
+  private void describeSources(String sources) {
+    machines.operate(
+        """
+        [ -e other.yaml ] || grep -v ^sources: cluster.yaml > other.yaml
+        cat other.yaml - > cluster.yaml <<'END'
+        %sEND
+        bindery hosts cluster.yaml
+        ssh root@kea1 tar -C / -x < bindery-hosts/kea1.tar
+        """
+            .formatted(sources));
   }
 
   /** Runs a block in a new shell. One with output is repeated until the feeder has caught up. */

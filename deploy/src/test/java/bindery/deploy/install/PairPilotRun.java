@@ -74,7 +74,7 @@ final class PairPilotRun {
     String hosts = "127.0.0.1 localhost\n::1 localhost\n%s %s\n".formatted(address, name);
     SystemdContainer machine =
         SystemdContainer.boot(
-            PilotRun.DEBIAN_13, directory.resolve(name), name, address, hosts, files);
+            SystemdContainer.DEBIAN_13, directory.resolve(name), name, address, hosts, files);
     machine.runChecked(KEA_SETUP.formatted(number));
     return machine;
   }
@@ -166,7 +166,7 @@ final class PairPilotRun {
         .ignoreExceptions()
         .untilAsserted(
             () -> {
-              SocketRequestor.Answer answer = router.query();
+              SocketRequestor.Answer answer = router.query(PilotRouter.PILOT);
               assertThat(answer.finalStatus()).isZero();
               assertThat(answer.clientData())
                   .hasSize(clients)

@@ -13,12 +13,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Plays the router of docs/pilot.md: it relays its clients' messages, and queries the pilot. */
+/** Plays the router of the guide: it relays its clients' messages, and queries the nodes. */
 final class PilotRouter {
   static final String ADDRESS = "2001:db8:ff::7";
   static final String LINK = "2001:db8:1::1";
 
-  private static final InetSocketAddress PILOT = new InetSocketAddress("2001:db8:ff::547", 547);
+  static final String PILOT = "2001:db8:ff::547";
 
   private final Map<Integer, DhcpClient> clients = new HashMap<>();
 
@@ -51,8 +51,8 @@ final class PilotRouter {
   }
 
   /** Queries the link without asking for the relay data, as many routers do. */
-  SocketRequestor.Answer query() throws IOException {
+  SocketRequestor.Answer query(String node) throws IOException {
     byte[] query = SocketRequestor.byLink(SimulatedRelayHop.parseAddress(LINK), false);
-    return SocketRequestor.sendFrom(ADDRESS, PILOT, query);
+    return SocketRequestor.sendFrom(ADDRESS, new InetSocketAddress(node, 547), query);
   }
 }

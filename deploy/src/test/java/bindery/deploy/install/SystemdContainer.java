@@ -19,17 +19,21 @@ import java.util.concurrent.TimeUnit;
  * system. It disappears with this process's namespaces. Needs root.
  */
 final class SystemdContainer {
+  private static final Path IMAGES =
+      Path.of(System.getenv().getOrDefault("MACHINE_ROOTS", "/var/cache/bindery/machines"));
+
+  static final Path DEBIAN_12 = IMAGES.resolve("bookworm");
+  static final Path DEBIAN_13 = IMAGES.resolve("trixie");
+
   private static final Duration BOOT_TIMEOUT = Duration.ofMinutes(1);
   private static final long TIMEOUT_SECONDS = 120;
   private static final String BRIDGE = "lan";
 
   private final String name;
-  private final Path root;
   private final Process init;
 
-  private SystemdContainer(String name, Path root, Process init) {
+  private SystemdContainer(String name, Process init) {
     this.name = name;
-    this.root = root;
     this.init = init;
   }
 
@@ -99,7 +103,7 @@ final class SystemdContainer {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("console").toFile())
             .start();
-    SystemdContainer machine = new SystemdContainer(name, root, init);
+    SystemdContainer machine = new SystemdContainer(name, init);
     await()
         .atMost(BOOT_TIMEOUT)
         .untilAsserted(
@@ -171,11 +175,6 @@ final class SystemdContainer {
   private boolean isUp() {
     return init.toHandle().children().findFirst().isPresent()
         && run("systemctl is-system-running").exit() == 0;
-  }
-
-  /** Returns the machine's root directory as seen from the host. */
-  Path root() {
-    return root;
   }
 
   /** Runs commands in a fresh root shell, stopping at the first failure. */

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Follows the steps of docs/kea.md for a real pair that has TLS for its whole relationship. */
 final class KeaTlsLong {
   private static final Path DOC = Path.of("..", "docs", "kea.md");
-  private static final Pattern SETTINGS = Pattern.compile("(?s)```ini\\n(BINDERY_KEA=https.*?)```");
+  private static final Pattern SETTINGS = Pattern.compile("(?s)```yaml\\n(BINDERY_KEA: https.*?)```");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NEW_CERTIFICATE =
       "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256";
@@ -55,7 +55,7 @@ final class KeaTlsLong {
         SETTINGS.matcher(Files.readString(DOC)).results().findFirst().orElseThrow().group(1);
     List<RestartableProcess> feeders = new ArrayList<>();
     for (KeaServer kea : testbed.keaServers()) {
-      writeSettings(kea, settings);
+      writeSettings(kea, settings.replace(": ", "="));
       feeders.add(startFeeder(testbed, kea, "tls" + kea.config().host()));
     }
     feeders.forEach(feeder -> feeder.awaitLog("event=kea_reconciled"));
@@ -119,13 +119,13 @@ final class KeaTlsLong {
   }
 
   private static void writeSettings(KeaServer kea, String settings) throws IOException {
-    Files.writeString(kea.configDirectory().resolve("bindery-kea"), withTestAddresses(settings));
+    Files.writeString(kea.configDirectory().resolve("bindery-kea-kea1"), withTestAddresses(settings));
   }
 
   private static RestartableProcess startFeeder(Testbed testbed, KeaServer kea, String name) {
     String commands =
         """
-        set -a; . /etc/default/bindery-kea
+        set -a; . /etc/default/bindery-kea-kea1
         exec bindery feed kea-ha --source kea1 --feeder pair-%s --kea-config /etc/kea/kea-dhcp6.conf %s
         """
             .formatted(kea.config().host(), String.join(" ", testbed.cluster().serverOptions()));

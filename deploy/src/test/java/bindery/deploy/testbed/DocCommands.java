@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 public final class DocCommands {
   private static final Pattern BLOCK =
       Pattern.compile("(?ms)^```sh(?: (\\w+))?\\n(.*?)^```$(?:\\n+^```text\\n(.*?)^```$)?");
-  private static final Pattern JSON_BLOCK = Pattern.compile("(?ms)^```json\\n(.*?)^```$");
   private static final String ELLIPSIS = "...";
   // Matches what differs between runs: node names, durations and numbers of several digits.
   private static final Pattern VARIABLE =
@@ -64,7 +63,12 @@ public final class DocCommands {
 
   /** Returns the content of a document's JSON blocks, in order. */
   public static List<String> jsonBlocks(Path document) throws IOException {
-    return JSON_BLOCK
+    return blocks(document, "json");
+  }
+
+  /** Returns the content of a document's blocks in one language, unless they are indented. */
+  public static List<String> blocks(Path document, String language) throws IOException {
+    return Pattern.compile("(?ms)^```" + language + "\\n(.*?)^```$")
         .matcher(Files.readString(document))
         .results()
         .map(block -> block.group(1))
@@ -81,6 +85,14 @@ public final class DocCommands {
     return jsonBlocks(document).stream()
         .filter(block -> block.contains("binding-variables") != isKea2)
         .toList();
+  }
+
+  /** Returns a document's first block for this target. */
+  public static Step first(Path document, String target) throws IOException {
+    return read(document).stream()
+        .filter(step -> step.target().equals(target))
+        .findFirst()
+        .orElseThrow();
   }
 
   /** Reads the blocks of a document in order, and fails if one does not specify where it runs. */

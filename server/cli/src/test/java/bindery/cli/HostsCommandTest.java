@@ -142,7 +142,7 @@ final class HostsCommandTest {
             "-rw-r--r-- root/root etc/bindery/tls/ca.crt",
             "-rw-r--r-- root/root etc/bindery/tls/kea1.crt",
             "-rw-r----- root/bindery etc/bindery/tls/kea1.key",
-            "-rw-r--r-- root/root etc/default/bindery-kea-kea1");
+            "-rw------- root/root etc/default/bindery-kea-kea1");
     assertThat(list("admin"))
         .containsExactly(
             "-rw-r--r-- root/root etc/bindery/operator.env",
@@ -152,7 +152,7 @@ final class HostsCommandTest {
             "-rw-r--r-- root/root etc/bindery/tls/ca.crt",
             "-rw-r--r-- root/root etc/bindery/tls/operator.crt",
             "-rw------- root/root etc/bindery/tls/operator.key",
-            "-rw-r--r-- root/root etc/default/bindery-backup");
+            "-rw------- root/root etc/default/bindery-backup");
     for (Path file : allFiles().keySet()) {
       if (file.toString().endsWith(".tar")) {
         assertThat(Files.readString(file)).doesNotContain(Files.readString(caFile("ca.key")));

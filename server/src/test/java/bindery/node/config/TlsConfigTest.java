@@ -76,10 +76,10 @@ final class TlsConfigTest {
             "tls.key: /none/key: no such file (expected a PEM file)");
   }
 
-  // The documented example must load unchanged.
+  // The example of the released guide must load unchanged.
   @Test
   void load_documentedCluster_isValid() throws Exception {
-    String page = Files.readString(Checkout.file("docs", "install.md"));
+    String page = Files.readString(Checkout.file("deploy", "src", "test", "resources", "released", "install-1.0.0.txt"));
     String file = "cat > /etc/bindery/bindery.yaml <<END\n";
     assertThat(page).contains(file);
     int begin = page.indexOf(file) + file.length();

@@ -79,7 +79,9 @@ final class HostArchive {
     for (Map.Entry<Path, String> file : program.configuration().entrySet()) {
       int hash = Hashing.crc32().hashString(file.getValue(), UTF_8).asInt();
       Instant time = created.minusSeconds(Math.floorMod(hash, TIME_OFFSETS));
-      entries.put(file.getKey(), new Entry(file.getValue(), Access.PUBLIC, time));
+      // A service's settings can have a password, such as that of a proxy.
+      Access access = file.getKey().startsWith("/etc/default") ? Access.ROOT : Access.PUBLIC;
+      entries.put(file.getKey(), new Entry(file.getValue(), access, time));
     }
   }
 
