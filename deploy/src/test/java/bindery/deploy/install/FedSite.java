@@ -57,7 +57,8 @@ final class FedSite {
 
   /** Adds the settings of docs/install.md to Kea's configuration file. */
   void editKeaConfig() throws IOException {
-    KeaGuide.addToKeaConfig(machines.get("kea1"), DocCommands.jsonBlocks(page("install.md")).get(0));
+    KeaGuide.addToKeaConfig(
+        machines.get("kea1"), DocCommands.jsonBlocks(page("install.md")).get(0));
   }
 
   /** Gives a new client a prefix, and waits until these nodes answer with all clients. */

@@ -97,7 +97,10 @@ final class GuideRun {
       await()
           .atMost(Duration.ofMinutes(1))
           .until(
-              () -> node.run("bindery query link " + PilotRouter.LINK + " --server 2001:db8:fe::7").exit() == 0);
+              () ->
+                  node.run("bindery query link " + PilotRouter.LINK + " --server 2001:db8:fe::7")
+                          .exit()
+                      == 0);
     }
   }
 
@@ -122,7 +125,8 @@ final class GuideRun {
         .untilAsserted(
             () ->
                 assertThat(machines.operate("bindery health --fail-on-route-risk"))
-                    .containsPattern("(n[1234] +\\S+ +healthy .*\n){4}").doesNotContain("Warning"));
+                    .containsPattern("(n[1234] +\\S+ +healthy .*\n){4}")
+                    .doesNotContain("Warning"));
     assertThat(machines.operate("bindery hosts cluster.yaml")).contains("nothing has changed");
   }
 }

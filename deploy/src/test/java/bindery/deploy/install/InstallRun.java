@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Runs the commands of docs/install.md and docs/kea.md on simulated Debian 12 machines, then tests the
- * services through crashes, upgrade and purge: {@code InstallRun DIR DOCS PACKAGES}. Exits with 1
- * if a check fails.
+ * Runs the commands of docs/install.md and docs/kea.md on simulated Debian 12 machines, then tests
+ * the services through crashes, upgrade and purge: {@code InstallRun DIR DOCS PACKAGES}. Exits with
+ * 1 if a check fails.
  *
- * <p>The machines n3 and kea1 are installed from the tar, the others from the Debian package.
- * n3 has its own data directory.
+ * <p>The machines n3 and kea1 are installed from the tar, the others from the Debian package. n3
+ * has its own data directory.
  */
 final class InstallRun {
   private static final String PREFIX = "3fff:0:100::/56";
@@ -87,7 +87,8 @@ final class InstallRun {
       }
       String commands =
           step.commands()
-              .replace("n3: 10.0.0.3", "n3: { address: 10.0.0.3, options: { data: /srv/lease data } }")
+              .replace(
+                  "n3: 10.0.0.3", "n3: { address: 10.0.0.3, options: { data: /srv/lease data } }")
               .replace("\nEND", "\noptions: { leasequery: { tls-listen: \"[::]:5473\" } }\nEND");
       machines.run(new DocCommands.Step(step.target(), commands, step.expectedOutput()));
     }

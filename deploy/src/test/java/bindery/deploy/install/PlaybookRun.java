@@ -7,7 +7,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Sets up and changes a cluster with the guide's playbook: {@code PlaybookRun DIR DOCS PACKAGES}. */
+/**
+ * Sets up and changes a cluster with the guide's playbook: {@code PlaybookRun DIR DOCS PACKAGES}.
+ */
 final class PlaybookRun {
   private PlaybookRun() {}
 

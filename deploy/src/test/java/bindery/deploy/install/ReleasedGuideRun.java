@@ -21,7 +21,8 @@ final class ReleasedGuideRun {
       if (step.target().equals("bootstrap")) {
         machines
             .nodes()
-            .forEach(node -> node.runChecked("bindery node --init --config /etc/bindery/bindery.yaml"));
+            .forEach(
+                node -> node.runChecked("bindery node --init --config /etc/bindery/bindery.yaml"));
       }
       machines.run(step);
     }

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Follows the steps of docs/kea.md for a real pair that has TLS for its whole relationship. */
 final class KeaTlsLong {
   private static final Path DOC = Path.of("..", "docs", "kea.md");
-  private static final Pattern SETTINGS = Pattern.compile("(?s)```yaml\\n(BINDERY_KEA: https.*?)```");
+  private static final Pattern SETTINGS =
+      Pattern.compile("(?s)```yaml\\n(BINDERY_KEA: https.*?)```");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String NEW_CERTIFICATE =
       "openssl req -x509 -nodes -newkey ec -pkeyopt ec_paramgen_curve:P-256";
@@ -119,7 +120,8 @@ final class KeaTlsLong {
   }
 
   private static void writeSettings(KeaServer kea, String settings) throws IOException {
-    Files.writeString(kea.configDirectory().resolve("bindery-kea-kea1"), withTestAddresses(settings));
+    Files.writeString(
+        kea.configDirectory().resolve("bindery-kea-kea1"), withTestAddresses(settings));
   }
 
   private static RestartableProcess startFeeder(Testbed testbed, KeaServer kea, String name) {

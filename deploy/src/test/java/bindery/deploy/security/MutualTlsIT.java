@@ -227,7 +227,7 @@ final class MutualTlsIT {
 
   @Test
   @Order(3)
-  void nodeShell_withTheVariablesOfTheInstallGuide_runsTheRunbooksCommands() throws Exception {
+  void nodeShell_withTheVariablesOfTheReleasedGuide_runsTheRunbooksCommands() throws Exception {
     Path tls = Files.createDirectory(directory.resolve("shell"));
     Files.copy(cluster.caDirectory().resolve("ca.crt"), tls.resolve("ca.crt"));
     for (String suffix : List.of(".crt", ".key")) {
@@ -236,7 +236,7 @@ final class MutualTlsIT {
     }
     Path profile = directory.resolve("profile.sh");
     String step =
-        DocCommands.read(Path.of("../docs/install.md")).stream()
+        DocCommands.read(Path.of("src/test/resources/released/install-1.0.0.txt")).stream()
             .map(DocCommands.Step::commands)
             .filter(commands -> commands.startsWith("cat > /etc/profile.d/bindery.sh"))
             .findFirst()

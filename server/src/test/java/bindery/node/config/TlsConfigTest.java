@@ -79,7 +79,9 @@ final class TlsConfigTest {
   // The example of the released guide must load unchanged.
   @Test
   void load_documentedCluster_isValid() throws Exception {
-    String page = Files.readString(Checkout.file("deploy", "src", "test", "resources", "released", "install-1.0.0.txt"));
+    String page =
+        Files.readString(
+            Checkout.file("deploy", "src", "test", "resources", "released", "install-1.0.0.txt"));
     String file = "cat > /etc/bindery/bindery.yaml <<END\n";
     assertThat(page).contains(file);
     int begin = page.indexOf(file) + file.length();
