@@ -248,10 +248,22 @@ final class ArchitectureTest {
           .that()
           .resideInAPackage("bindery.cli..")
           .and()
-          .resideOutsideOfPackages("bindery.cli", "bindery.cli.node")
+          .resideOutsideOfPackages("bindery.cli", "bindery.cli.node", "bindery.cli.hosts")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("bindery.store..", "bindery.raft..", "bindery.node..");
+
+  @ArchTest
+  static final ArchRule HOSTS_USES_ONLY_THE_CONFIGURATION_OF_A_NODE =
+      noClasses()
+          .that()
+          .resideInAPackage("bindery.cli.hosts")
+          .should()
+          .dependOnClassesThat(
+              inOneOf("bindery.store..", "bindery.raft..", "bindery.node..")
+                  .and(
+                      DescribedPredicate.not(
+                          inOneOf("bindery.node.config", "bindery.raft.model"))));
 
   @ArchTest
   static final ArchRule BASE_USES_ONLY_THE_JDK_AND_MODEL =

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -89,7 +90,7 @@ final class FedSite {
                 SocketRequestor.Answer answer = router.query(GuideMachines.queryAddress(node));
                 assertThat(answer.finalStatus()).as(node).isZero();
                 assertThat(answer.clientData()).as(node).hasSizeGreaterThanOrEqualTo(expected);
-                Thread.sleep(QUERY_PAUSE_MILLIS);
+                TimeUnit.MILLISECONDS.sleep(QUERY_PAUSE_MILLIS);
               }
               return count;
             });

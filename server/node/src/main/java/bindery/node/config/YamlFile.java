@@ -1,7 +1,6 @@
 package bindery.node.config;
 
 import bindery.base.InputFiles;
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
@@ -15,7 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.Mark;
@@ -33,9 +31,9 @@ import org.yaml.snakeyaml.reader.UnicodeReader;
 import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
- * Reads a YAML file or pipe with one document into a tree of values, and keeps the line of each.
- * Aliases and merge keys are resolved. The size limit also applies to the result, because a few
- * nested aliases can stand for gigabytes.
+ * Reads a YAML file or pipe with one document into a tree of values. Aliases and merge keys are
+ * resolved. The size limit also applies to the result, because a few nested aliases can stand for
+ * gigabytes.
  */
 public final class YamlFile {
   private static final int BYTES_MAX = 1 << 20;
@@ -64,7 +62,6 @@ public final class YamlFile {
   }
 
   private final Path file;
-  private @Nullable Node document;
   private JsonNode root = NullNode.getInstance();
   private long resolvedSize;
 
@@ -100,30 +97,6 @@ public final class YamlFile {
     return root;
   }
 
-  /**
-   * Returns the line, from 1, of a key or a list item. If the file lacks it, returns the line of
-   * its nearest parent.
-   */
-  public int line(JsonPointer path) {
-    return document == null ? 1 : find(path, document, document).getStartMark().getLine() + 1;
-  }
-
-  private static Node find(JsonPointer path, Node parent, Node parentKey) {
-    int index = path.getMatchingIndex();
-    if (parent instanceof SequenceNode list && index >= 0 && index < list.getValue().size()) {
-      Node item = list.getValue().get(index);
-      return find(path.tail(), item, item);
-    }
-    if (parent instanceof MappingNode mapping) {
-      for (NodeTuple entry : mapping.getValue()) {
-        if (entry.getKeyNode() instanceof ScalarNode key && path.matchesProperty(key.getValue())) {
-          return find(path.tail(), entry.getValueNode(), key);
-        }
-      }
-    }
-    return parentKey;
-  }
-
   private void parse(byte[] content) throws ConfigException {
     LoaderOptions options = new LoaderOptions();
     options.setMergeOnCompose(true);
@@ -133,8 +106,7 @@ public final class YamlFile {
     StreamReader text = new StreamReader(new UnicodeReader(new ByteArrayInputStream(content)));
     Composer documents = new AcyclicComposer(text, options);
     if (documents.checkNode()) {
-      document = documents.getNode();
-      root = convert(document, 0);
+      root = convert(documents.getNode(), 0);
     }
     if (documents.checkNode()) {
       Node next = documents.getNode();

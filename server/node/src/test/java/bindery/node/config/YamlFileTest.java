@@ -3,7 +3,6 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,15 +57,6 @@ final class YamlFileTest {
     for (int length = 1018; length < 1028; length++) {
       assertThat(json("#" + "-".repeat(length) + "\uD83D\uDE00\na: b\n")).isEqualTo("{'a':'b'}");
     }
-  }
-
-  @Test
-  void line_isThatOfTheKeyOrOfTheNearestParent() throws Exception {
-    YamlFile yaml = YamlFile.read(file("# nodes\nnodes:\n  - a\n  - name: b\n    port: 1\n"));
-
-    assertThat(yaml.line(JsonPointer.compile("/nodes"))).isEqualTo(2);
-    assertThat(yaml.line(JsonPointer.compile("/nodes/1/port"))).isEqualTo(5);
-    assertThat(yaml.line(JsonPointer.compile("/nodes/1/missing"))).isEqualTo(4);
   }
 
   @Test
