@@ -38,6 +38,7 @@ final class FirstRunIT {
   private static final String EAST = "0003000102005e100001";
   private static final String WEST = "000200007ed977657374";
   private static final String CAMPUS = "000100012c00000002005e100003";
+  private static final String LONG_DUID = "0004002ac776dceb8c026743be95cd3eb46d";
 
   @TempDir private static Path directory = Path.of("");
   private static PackagedProgram program;
@@ -140,10 +141,10 @@ final class FirstRunIT {
     queryAsRouter("127.0.0.3", 2, EAST);
     String url = "http://127.0.0.1:" + Ports.of(basePort, 2).http() + "/";
     try (BrowserTab tab = BrowserTab.open(directory.resolve("browser"), url)) {
+      tab.setScreen(1_280, /* isDark= */ false);
+
       tab.awaitText("#state", "Cluster degraded", "2 of 3", "Not arriving", "Only imports");
       tab.awaitText("#queries", EAST, WEST, CAMPUS, "answered", "3,516");
-      checkPhone(tab);
-      tab.setScreen(1_280, /* isDark= */ false);
       assertThat(tab.text("#totals")).containsPattern("Leader\\s+n[23]");
       tab.awaitTrue(
           "document.getElementById('queries').getBoundingClientRect().bottom < innerHeight");
@@ -158,11 +159,12 @@ final class FirstRunIT {
       tab.awaitText("#search-status", "leases for", CAMPUS);
       tab.awaitText("#search-results", "campus", "2001:db8:cc::1");
       tab.awaitTrue("document.getElementById('search-title').getBoundingClientRect().top >= 0");
+      checkAllLeasesOfTheRelay(tab);
 
-      tab.evaluate("history.back()");
+      tab.evaluate("history.go(-2)");
       tab.awaitTrue("!document.querySelector('#search table')");
       checkFilters(tab);
-      checkLargeRelay(tab);
+      checkPhone(tab);
       assertThat(tab.errors()).isEmpty();
     }
   }
@@ -170,11 +172,18 @@ final class FirstRunIT {
   private static void checkPhone(BrowserTab tab) throws Exception {
     tab.setScreen(360, /* isDark= */ false);
     tab.awaitTrue("innerWidth == 360");
-    tab.screenshot(Path.of("target", "console-first-360.png"), "#answers");
+    tab.evaluate("scrollTo(0, 0)");
     tab.awaitTrue("document.getElementById('totals').getBoundingClientRect().bottom < 560");
     tab.awaitTrue(
         "[...document.querySelectorAll('nav a')].every(a => Math.min(a.offsetWidth, a.offsetHeight) >= 44)");
     assertThat(tab.text("#search-hint")).contains("MAC", "time");
+
+    tab.type("#search-value", LONG_DUID);
+    tab.pressEnter();
+    tab.awaitText("#timeline-table", LONG_DUID);
+    tab.screenshot(Path.of("target", "console-first-360.png"), "#search");
+    tab.awaitTrue(
+        "[...document.querySelectorAll('html, :has(> table)')].every(box => box.scrollWidth <= box.clientWidth)");
   }
 
   private static void checkFilters(BrowserTab tab) throws Exception {
@@ -186,9 +195,7 @@ final class FirstRunIT {
     }
   }
 
-  private static void checkLargeRelay(BrowserTab tab) throws Exception {
-    tab.type("#relays input", WEST);
-    tab.evaluate("document.querySelector('#relays a').click()");
+  private static void checkAllLeasesOfTheRelay(BrowserTab tab) throws Exception {
     tab.awaitText("#search-status", "The first 1,000 leases", "Show up to 10,000");
 
     tab.evaluate("document.querySelector('#search-status button').click()");

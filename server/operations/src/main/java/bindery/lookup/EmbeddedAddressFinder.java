@@ -18,10 +18,16 @@ final class EmbeddedAddressFinder {
           "(?i)(?<!\\p{Alnum})(?:[23f]\\p{XDigit}{3}:[\\p{XDigit}:]++|::1)"
               + "(?!\\p{Alnum}|\\.\\d+\\.\\d)(?:/(?:12[0-8]|1[01]\\d|\\d\\d?)\\b)?");
   private static final Pattern PORT = Pattern.compile(":\\d*$");
-  // Skips version numbers, such as Chrome/120.0.0.0 and rv:1.9.2.13.
+  private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
+  // Skips version numbers, such as Chrome/120.0.0.0, libssh-0.9.6.1 and rv:1.9.2.13.
   private static final Pattern IPV4 =
       Pattern.compile(
-          "(?i)(?<![\\w.]|\\w/|rv:)(?:\\d{1,3}(?:\\.\\d{1,3}){3}|::ffff(?::\\p{XDigit}{1,4}){2})(?!\\.?\\w)");
+          "(?i)(?<![\\w.]|\\w/|[a-z]-|rv:|version\\W{1,4})(?:"
+              + OCTET
+              + "(?:\\."
+              + OCTET
+              + "){3}"
+              + "|::ffff(?::\\p{XDigit}{1,4}){2})(?!\\.?\\w)");
 
   private EmbeddedAddressFinder() {}
 

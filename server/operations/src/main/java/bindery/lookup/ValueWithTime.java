@@ -18,7 +18,8 @@ public record ValueWithTime(String value, String time) {
   // The client chooses the request and the headers, which follow the time in an access log.
   private static final Pattern ACCESS_LOG_REQUEST =
       Pattern.compile("(?<=\\d{4}]) \"(?!.*\\[\\d\\d/\\w{3}/\\d{4}:).*");
-  private static final Pattern BEFORE_TIME = Pattern.compile("(?:\\h(?:at|on|-))?[\\h,;(\\[]*+$");
+  private static final Pattern BEFORE_TIME =
+      Pattern.compile("(?<![\\h,;(\\[])[\\h,;(\\[]*+(?:(?<=\\h)(?:at|on|-)[\\h(\\[]*+)?$");
   private static final Pattern AFTER_TIME = Pattern.compile("^[\\h,;)\\]]*(?:-\\h+)?");
 
   /**

@@ -83,7 +83,9 @@ final class PastedTextTest {
         "<38>1 2021-01-05T20:15:18.003Z mx sshd 7 - - Disconnected from 3fff:a::5%eth0: 11: Bye",
         "2021-01-05 21:15:18.123 +01 [7] FATAL: std::bad_alloc in DB::add for 3fff:a::5(51234) v1.2.3.4",
         "2021-01-05 21:15:18 +0100 CET key MD5:20:21:01:05:20:15:18:aa:bb [client 3fff:a::5:51234]",
+        "2021-01-05T20:15:18Z 3fff:a::5 libssh-0.9.6.1 SMTP id 15.1.2507.39 Java 1.8.0.391",
         // JSON
+        "{\"version\": \"1.2.3.4\", \"ip\": \"3fff:a::5\", \"@timestamp\": \"2021-01-05T20:15:18Z\"}",
         "{\"time\":\"2021-01-05T20:15:18Z\",\"ip\":\"3fff:a::5\",\"agent\":\"Edg/120.0.0.0 rv:1.9.2.13\"}",
         "{\"ts\":1609877718.5241,\"remote_ip\":\"3fff:a::5\",\"client_ip\":\"3fff:a:0::5\"}",
         "{\"log\":\"3fff:a::5 - - [05/Jan/2021:21:15:18 +0100]\",\"time\":\"2021-01-05T20:15:18.4Z\"}",
@@ -171,7 +173,7 @@ final class PastedTextTest {
 
     assertThat(history(value + " " + time, "").getPeriodsList()).hasSize(1);
     assertThat(history(time + ", " + value, "").getPeriodsList()).hasSize(1);
-    assertThat(history(value + " 2 hours ago", "").getTo())
+    assertThat(history(value + ", at 2 hours ago", "").getTo())
         .isEqualTo(QueryStoreFixture.NOW - 7_200);
   }
 
