@@ -55,8 +55,25 @@
               </newVersions>
               <parameter>
                 <includes><include>bindery.client</include><include>bindery.wire</include><include>bindery.model</include></includes>
-                <!-- 2.0.0 removes these deprecated classes. -->
-                <excludes><exclude>bindery.model.DaemonThreads</exclude><exclude>bindery.model.DevPorts</exclude><exclude>bindery.model.PortProbe</exclude></excludes>
+                <!-- 2.0.0 removes these internal classes from the public package. -->
+                <excludes>
+                  <exclude>bindery.model.Backoff</exclude>
+                  <exclude>bindery.model.DaemonThreads</exclude>
+                  <exclude>bindery.model.DevPorts</exclude>
+                  <exclude>bindery.model.FileShortage</exclude>
+                  <exclude>bindery.model.FutureFailure</exclude>
+                  <exclude>bindery.model.LineLimit</exclude>
+                  <exclude>bindery.model.ListenAddress</exclude>
+                  <exclude>bindery.model.Member</exclude>
+                  <exclude>bindery.model.NodeApi</exclude>
+                  <exclude>bindery.model.PlainName</exclude>
+                  <exclude>bindery.model.PortProbe</exclude>
+                  <exclude>bindery.model.PrefixCover</exclude>
+                  <exclude>bindery.model.Quantity</exclude>
+                  <exclude>bindery.model.Timings</exclude>
+                  <exclude>bindery.model.TlsLimits</exclude>
+                  <exclude>bindery.model.VisibleText</exclude>
+                </excludes>
                 <onlyModified>true</onlyModified>
                 <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
                 <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>

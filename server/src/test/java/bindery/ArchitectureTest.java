@@ -74,7 +74,7 @@ final class ArchitectureTest {
           uses("raft", "model base store"),
           // server/client and server/common
           uses("client", "model base wire"),
-          uses("metric", "model logging"),
+          uses("metric", "model base logging"),
           uses("tls", "model base"),
           uses("net", ""),
           uses("http", "model base net"),

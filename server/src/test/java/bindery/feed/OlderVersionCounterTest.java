@@ -5,6 +5,7 @@ import static bindery.store.apply.ApplyFixture.END_SYNC;
 import static bindery.store.apply.ApplyFixture.NOW;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.NodeApi;
 import bindery.log.v1.AcceptSweep;
 import bindery.log.v1.Command;
 import bindery.log.v1.Item;
@@ -12,7 +13,6 @@ import bindery.log.v1.Lease.EndReason;
 import bindery.log.v1.OpenSession;
 import bindery.log.v1.RemoveFeeder;
 import bindery.model.LeaseKey;
-import bindery.model.NodeApi;
 import bindery.store.StoreSamples;
 import bindery.store.apply.ApplyFixture;
 import bindery.store.apply.ExchangeBuilder;

@@ -45,7 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests bulk leasequery over TLS with JDK sockets. */
+/** Tests bulk leasequery over TLS with the JDK's sockets. */
 final class LeasequeryTlsTest {
   private static final int CLIENTS = 700;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);

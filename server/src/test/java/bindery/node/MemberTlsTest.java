@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
 import bindery.base.LocalUsers;
+import bindery.base.Member;
 import bindery.cli.cert.TestCertificates;
 import bindery.log.v1.Settings;
-import bindery.model.Member;
 import bindery.node.config.TlsConfig;
 import bindery.raft.ProposalSender;
 import bindery.raft.Replica;

@@ -1,6 +1,5 @@
 package bindery.base;
 
-import bindery.model.NodeApi;
 import java.util.Optional;
 
 /** Defines the ports of {@code bindery dev}. Each node's are 10 above the previous node's. */

@@ -1,6 +1,5 @@
 package bindery.base;
 
-import bindery.model.FutureFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;

@@ -1,6 +1,6 @@
 package bindery.apiclient;
 
-import bindery.model.NodeApi;
+import bindery.base.NodeApi;
 import io.grpc.Metadata;
 import io.grpc.Status;
 

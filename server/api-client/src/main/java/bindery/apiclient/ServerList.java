@@ -3,8 +3,8 @@ package bindery.apiclient;
 import bindery.apiclient.ApiException.Kind;
 import bindery.base.DevPorts;
 import bindery.base.DnsLookup;
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
@@ -82,20 +82,15 @@ public final class ServerList implements AutoCloseable {
 
   private volatile Duration connectTimeout = CONNECT_TIMEOUT;
 
-  @GuardedBy("this")
-  private final @Nullable ManagedChannel[] channels;
+  @GuardedBy("this") private final @Nullable ManagedChannel[] channels;
 
-  @GuardedBy("this")
-  private @Nullable EventLoopGroup loops;
+  @GuardedBy("this") private @Nullable EventLoopGroup loops;
 
-  @GuardedBy("this")
-  private final @Nullable ClientTls tls;
+  @GuardedBy("this") private final @Nullable ClientTls tls;
 
-  @GuardedBy("this")
-  private int current;
+  @GuardedBy("this") private int current;
 
-  @GuardedBy("this")
-  private boolean closed;
+  @GuardedBy("this") private boolean closed;
 
   public ServerList(List<HostPort> addresses) {
     this(addresses, null);
@@ -262,8 +257,7 @@ public final class ServerList implements AutoCloseable {
   }
 
   // Running calls continue on the old connections.
-  @GuardedBy("this")
-  private void reconnect() {
+  @GuardedBy("this") private void reconnect() {
     Arrays.stream(channels).filter(Objects::nonNull).forEach(ManagedChannel::enterIdle);
   }
 

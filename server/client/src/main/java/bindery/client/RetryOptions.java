@@ -1,6 +1,6 @@
 package bindery.client;
 
-import bindery.model.Backoff;
+import bindery.base.Backoff;
 import java.time.Duration;
 
 /**

@@ -1,12 +1,12 @@
 package bindery.argument;
 
+import bindery.base.PlainName;
+import bindery.base.Quantity;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import bindery.model.PlainName;
-import bindery.model.Quantity;
 import bindery.model.RemoteId;
 import java.nio.charset.StandardCharsets;
 import java.time.DateTimeException;

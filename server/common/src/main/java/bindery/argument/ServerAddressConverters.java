@@ -1,8 +1,8 @@
 package bindery.argument;
 
+import bindery.base.NodeApi;
 import bindery.client.LeasequeryClient;
 import bindery.model.HostPort;
-import bindery.model.NodeApi;
 import picocli.CommandLine.ITypeConverter;
 
 /** Converts {@code HOST[:PORT]} for picocli, with the API or leasequery port as default. */

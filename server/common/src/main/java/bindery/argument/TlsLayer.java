@@ -1,9 +1,9 @@
 package bindery.argument;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
 import bindery.client.LeasequeryClient;
 import bindery.client.SocketLayer;
-import bindery.model.FutureFailure;
 import bindery.model.HostPort;
 import bindery.tls.HandshakeDiagnoser;
 import bindery.tls.ReloadingTls;

@@ -1,9 +1,9 @@
 package bindery.command;
 
+import bindery.base.FutureFailure;
 import bindery.base.ProgramVersion;
 import bindery.logging.JsonLog;
 import bindery.logging.LogFormat;
-import bindery.model.FutureFailure;
 import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;

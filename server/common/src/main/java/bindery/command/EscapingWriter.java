@@ -1,6 +1,6 @@
 package bindery.command;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import java.io.PrintWriter;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package bindery.command;
 
 import bindery.base.BackgroundRunner;
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.function.Supplier;

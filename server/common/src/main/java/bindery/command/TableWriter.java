@@ -1,6 +1,6 @@
 package bindery.command;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -70,7 +70,7 @@ final class PageRequestHandler extends SimpleChannelInboundHandler<FullHttpReque
       return;
     }
     hasRequest = true;
-    PageWriter writer = new PageWriter(context.channel(), unsentBytes);
+    ResponseWriter writer = new ResponseWriter(context.channel(), unsentBytes);
     if (!request.decoderResult().isSuccess()) {
       writer.send(PageResponse.BAD_REQUEST);
       return;

@@ -47,7 +47,7 @@ public final class PageServer implements AutoCloseable {
 
     @Override
     protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) {
-      new PageWriter(context.channel(), unsentBytes).send(PageResponse.BODY_TOO_LARGE);
+      new ResponseWriter(context.channel(), unsentBytes).send(PageResponse.BODY_TOO_LARGE);
     }
   }
 

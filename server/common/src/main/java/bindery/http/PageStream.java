@@ -30,7 +30,7 @@ final class PageStream extends OutputStream implements StreamedPage.Output {
   private static final int CHUNK_BYTES = 64 << 10;
 
   private final Channel channel;
-  private final PageWriter writer;
+  private final ResponseWriter writer;
   private final StreamedPage page;
   private final HttpVersion clientVersion;
   private final ByteArrayOutputStream chunk = new ByteArrayOutputStream();
@@ -41,7 +41,7 @@ final class PageStream extends OutputStream implements StreamedPage.Output {
   /** Creates a stream whose writes together wait at most {@code waitMax} for the client. */
   PageStream(
       Channel channel,
-      PageWriter writer,
+      ResponseWriter writer,
       StreamedPage page,
       HttpVersion clientVersion,
       Duration waitMax) {
@@ -125,7 +125,7 @@ final class PageStream extends OutputStream implements StreamedPage.Output {
     if (!hasStarted) {
       hasStarted = true;
       HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-      PageWriter.setHeaders(response, page.type());
+      ResponseWriter.setHeaders(response, page.type());
       // HTTP/1.0 has no chunks, so its body ends with the connection.
       HttpUtil.setTransferEncodingChunked(response, !clientVersion.equals(HttpVersion.HTTP_1_0));
       writeAndWait(response);

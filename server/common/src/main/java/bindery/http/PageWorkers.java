@@ -49,11 +49,11 @@ final class PageWorkers implements AutoCloseable {
   }
 
   /** Starts to compute and send the response. Does not block. */
-  void respond(PageRequest request, PageWriter writer) {
+  void respond(PageRequest request, ResponseWriter writer) {
     submit(requests, writer, () -> render(request, writer));
   }
 
-  private static void submit(ExecutorService threads, PageWriter writer, Runnable task) {
+  private static void submit(ExecutorService threads, ResponseWriter writer, Runnable task) {
     try {
       threads.execute(task);
     } catch (RejectedExecutionException e) {
@@ -61,7 +61,7 @@ final class PageWorkers implements AutoCloseable {
     }
   }
 
-  private void render(PageRequest request, PageWriter writer) {
+  private void render(PageRequest request, ResponseWriter writer) {
     try {
       Page page = pages.page(request);
       if (page instanceof StreamedPage streamed) {
@@ -75,7 +75,7 @@ final class PageWorkers implements AutoCloseable {
     }
   }
 
-  private static void stream(PageRequest request, StreamedPage page, PageWriter writer) {
+  private static void stream(PageRequest request, StreamedPage page, ResponseWriter writer) {
     try {
       writer.stream(page, request.version());
     } catch (IOException e) {

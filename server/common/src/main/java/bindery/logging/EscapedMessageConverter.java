@@ -1,6 +1,6 @@
 package bindery.logging;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import ch.qos.logback.classic.pattern.MessageConverter;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 

@@ -1,6 +1,6 @@
 package bindery.logging;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import ch.qos.logback.classic.pattern.RootCauseFirstThrowableProxyConverter;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.StackTraceElementProxy;

@@ -1,6 +1,6 @@
 package bindery.metric;
 
-import bindery.model.Timings;
+import bindery.base.Timings;
 import io.prometheus.metrics.core.metrics.CounterWithCallback;
 import io.prometheus.metrics.core.metrics.GaugeWithCallback;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

@@ -1,6 +1,6 @@
 package bindery.metric;
 
-import bindery.model.Timings;
+import bindery.base.Timings;
 import io.prometheus.metrics.model.registry.Collector;
 import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;

@@ -1,6 +1,6 @@
 package bindery.tls;
 
-import bindery.model.PlainName;
+import bindery.base.PlainName;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;

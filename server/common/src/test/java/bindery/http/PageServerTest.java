@@ -126,7 +126,7 @@ final class PageServerTest {
       Channel channel = accepted.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       StreamedPage page =
           new StreamedPage("text/plain", output -> output.body().write(new byte[4 << 20]));
-      PageWriter writer = new PageWriter(channel, new AtomicLong());
+      ResponseWriter writer = new ResponseWriter(channel, new AtomicLong());
       PageStream stream =
           new PageStream(channel, writer, page, HttpVersion.HTTP_1_1, Duration.ofMillis(200));
 

@@ -2,7 +2,7 @@ package bindery.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;

@@ -1,6 +1,7 @@
 package bindery.dhcpd;
 
 import bindery.base.DurableFiles;
+import bindery.base.NodeApi;
 import bindery.base.Plural;
 import bindery.dhcpd.DhcpdConfig.Host;
 import bindery.feeder.FeedEntry;
@@ -9,7 +10,6 @@ import bindery.feeder.FindingSender;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
-import bindery.model.NodeApi;
 import bindery.model.UpdateLimits;
 import bindery.v1.Exchange;
 import bindery.v1.Finding;

@@ -3,7 +3,7 @@ package bindery.feeder;
 import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.MessageLimit;
 import bindery.apiclient.ServerList.Server;
-import bindery.model.NodeApi;
+import bindery.base.NodeApi;
 import bindery.v1.FeedGrpc;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;

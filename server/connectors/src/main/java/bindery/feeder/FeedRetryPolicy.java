@@ -1,7 +1,7 @@
 package bindery.feeder;
 
+import bindery.base.Backoff;
 import bindery.base.DnsLookup;
-import bindery.model.Backoff;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -3,7 +3,7 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package bindery.feeder;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.StatusReader;
-import bindery.model.Quantity;
+import bindery.base.Quantity;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

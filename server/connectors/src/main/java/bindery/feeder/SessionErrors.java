@@ -2,7 +2,7 @@ package bindery.feeder;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ApiException.Kind;
-import bindery.model.NodeApi;
+import bindery.base.NodeApi;
 import bindery.v1.Opened;
 import com.google.protobuf.ByteString;
 import io.grpc.Status;

@@ -1,7 +1,7 @@
 package bindery.feed;
 
+import bindery.base.Timings;
 import bindery.metric.CallbackMetrics;
-import bindery.model.Timings;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemWarning;
 import bindery.v1.RejectReason;

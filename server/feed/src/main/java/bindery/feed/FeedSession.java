@@ -1,5 +1,6 @@
 package bindery.feed;
 
+import bindery.base.PlainName;
 import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.feed.BatchSegment.Commit;
@@ -14,7 +15,6 @@ import bindery.log.v1.Item;
 import bindery.log.v1.Result;
 import bindery.model.Bytes;
 import bindery.model.LineLimit;
-import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
 import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalPriority;

@@ -1,11 +1,11 @@
 package bindery.feed;
 
+import bindery.base.PlainName;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
 import bindery.grpc.UnaryProposal;
 import bindery.log.v1.Command;
 import bindery.log.v1.ReportFindings;
-import bindery.model.PlainName;
 import bindery.v1.Finding;
 import bindery.v1.ReportFindingsRequest;
 import bindery.v1.ReportFindingsResponse;

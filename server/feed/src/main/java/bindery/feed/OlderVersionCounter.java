@@ -1,8 +1,8 @@
 package bindery.feed;
 
+import bindery.base.NodeApi;
 import bindery.log.v1.Item;
 import bindery.model.LeaseKey;
-import bindery.model.NodeApi;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import bindery.v1.Open;

@@ -1,6 +1,6 @@
 package bindery.grpc;
 
-import bindery.model.TlsLimits;
+import bindery.base.TlsLimits;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;

@@ -1,7 +1,7 @@
 package bindery.grpc;
 
+import bindery.base.VisibleText;
 import bindery.model.Ipv6Address;
-import bindery.model.VisibleText;
 import io.grpc.Grpc;
 import io.grpc.ServerCall;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package bindery.grpc;
 
+import bindery.base.FutureFailure;
+import bindery.base.NodeApi;
 import bindery.log.v1.Refusal;
-import bindery.model.FutureFailure;
-import bindery.model.NodeApi;
 import bindery.raft.model.ProposalException;
 import io.grpc.Status;
 import io.grpc.StatusException;

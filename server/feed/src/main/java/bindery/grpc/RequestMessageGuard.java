@@ -1,6 +1,6 @@
 package bindery.grpc;
 
-import bindery.model.NodeApi;
+import bindery.base.NodeApi;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Context;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;

@@ -2,8 +2,8 @@ package bindery.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.Member;
 import bindery.log.v1.Feeder;
-import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.v1.CheckFeederResponse.SessionState;

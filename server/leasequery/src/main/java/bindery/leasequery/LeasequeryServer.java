@@ -1,6 +1,7 @@
 package bindery.leasequery;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.FutureFailure;
 import bindery.leasequery.active.ActiveQueryContext;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.AdmissionControl;
@@ -19,7 +20,6 @@ import bindery.leasequery.udp.DatagramReadAllocator;
 import bindery.leasequery.udp.UdpOptions;
 import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.log.v1.Void;
-import bindery.model.FutureFailure;
 import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
 import bindery.query.ReadBarrier;

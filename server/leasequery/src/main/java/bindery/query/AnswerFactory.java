@@ -1,7 +1,7 @@
 package bindery.query;
 
+import bindery.base.FutureFailure;
 import bindery.model.Duid;
-import bindery.model.FutureFailure;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
 import bindery.store.ChangeSource;

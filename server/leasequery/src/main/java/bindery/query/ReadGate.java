@@ -1,6 +1,6 @@
 package bindery.query;
 
-import bindery.model.FutureFailure;
+import bindery.base.FutureFailure;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import java.time.Duration;

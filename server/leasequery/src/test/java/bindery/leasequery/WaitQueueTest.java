@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks what happens to connections beyond max-connections, over real sockets. */
+/** Tests what happens to connections beyond max-connections, over real sockets. */
 final class WaitQueueTest {
   private static final ByteString LARGE_OPTION = hex(option(39, "ab".repeat(16_000)));
   private static final String SMALL_LINK = "20010db8000a00000000000000000000";

@@ -1,10 +1,10 @@
 package bindery.node;
 
+import bindery.base.FileShortage;
 import bindery.feed.FeedLimits;
 import bindery.grpc.ApiServer;
 import bindery.http.PageServer;
 import bindery.leasequery.admission.LeasequeryLimits;
-import bindery.model.FileShortage;
 import bindery.node.config.NodeConfig;
 import com.sun.management.UnixOperatingSystemMXBean;
 import java.lang.management.ManagementFactory;

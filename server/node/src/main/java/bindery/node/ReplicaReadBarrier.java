@@ -1,6 +1,6 @@
 package bindery.node;
 
-import bindery.model.FutureFailure;
+import bindery.base.FutureFailure;
 import bindery.query.ReadBarrier;
 import bindery.query.ReadRefusedException;
 import bindery.raft.Replica;

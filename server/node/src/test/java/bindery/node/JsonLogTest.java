@@ -3,8 +3,8 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
+import bindery.base.VisibleText;
 import bindery.logging.JsonLog;
-import bindery.model.VisibleText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;

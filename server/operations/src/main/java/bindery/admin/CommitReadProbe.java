@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * which needs the disks of a majority, applies it, and reads a row at that revision.
  *
  * <p>Probes run one at a time on a dedicated thread, within the barrier timeout. {@value
- * #WAITING_MAX} may wait; more are rejected.
+ * #WAITING_MAX} probes may wait; more are rejected.
  *
  * <p>Each probe costs a log entry, so the readiness checks do not use it. They read only what the
  * node already knows.

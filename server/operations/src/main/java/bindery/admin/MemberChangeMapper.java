@@ -1,9 +1,9 @@
 package bindery.admin;
 
+import bindery.base.FutureFailure;
+import bindery.base.Member;
 import bindery.grpc.GrpcErrors;
-import bindery.model.FutureFailure;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.ProposalException;
 import bindery.v1.ChangeMembersRequest;

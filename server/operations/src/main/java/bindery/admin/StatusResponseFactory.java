@@ -30,7 +30,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
   StatusResponse create(Replica replica) {
     try (StoreView view = replica.store().view()) {
       return describe(replica, view)
-          .setBindingsEstimate(BindingCounter.count(view))
+          .setBindingsEstimate(BindingEstimator.count(view))
           .setStoreBytes(replica.store().sizeBytes())
           .build();
     }

@@ -1,6 +1,6 @@
 package bindery.console;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import java.util.Optional;
 
 /**

@@ -1,6 +1,6 @@
 package bindery.console;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.OutputStream;

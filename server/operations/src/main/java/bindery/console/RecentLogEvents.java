@@ -1,6 +1,6 @@
 package bindery.console;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,6 @@
 package bindery.lookup;
 
-import bindery.model.VisibleText;
+import bindery.base.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseHistoryRequest;

@@ -1,6 +1,6 @@
 package bindery.lookup;
 
-import bindery.model.FutureFailure;
+import bindery.base.FutureFailure;
 import bindery.model.Ipv6Address;
 import bindery.query.LastQueryRule;
 import bindery.store.StoreView;

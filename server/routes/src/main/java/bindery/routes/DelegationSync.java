@@ -1,7 +1,7 @@
 package bindery.routes;
 
+import bindery.base.Backoff;
 import bindery.client.QueryResult;
-import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
 import bindery.routes.kernel.InterfaceSnapshot;

@@ -229,7 +229,7 @@ public final class RouteService implements AutoCloseable {
     if (problem.isEmpty() && isKernelFailing) {
       problem = "the kernel's routes cannot be read or changed; see event=kernel_routes_failed";
     }
-    return Readiness.page(problem, plan.stats(), delegations.skippedCount());
+    return ReadinessPage.page(problem, plan.stats(), delegations.skippedCount());
   }
 
   /**

@@ -240,7 +240,8 @@ final class ModelRelay {
 
   /** Returns whether {@code /readyz} has the status 200. */
   boolean isReady() {
-    return Readiness.page("", stats(), service.table.skippedCount()).status() == PageResponse.OK;
+    return ReadinessPage.page("", stats(), service.table.skippedCount()).status()
+        == PageResponse.OK;
   }
 
   /** Returns the routes in the kernel. */

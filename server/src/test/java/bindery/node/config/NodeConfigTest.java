@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Tests how a node's configuration is read and checked. */
 final class NodeConfigTest {
   @TempDir private Path directory = Path.of("");
 

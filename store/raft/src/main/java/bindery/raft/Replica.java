@@ -50,9 +50,9 @@ import java.util.function.Supplier;
  * Runs this node's replica of the Raft group (log, state machine and store), and offers proposals,
  * read barriers and membership changes.
  *
- * <p>Has no process-wide state, so a process can run several. Thread-safe; only {@link #start},
- * {@link #writeSnapshot} and {@link #close} block. Futures complete on the replica's threads, which
- * callbacks must not block.
+ * <p>Has no process-wide state, so a process can run several replicas. Thread-safe; only {@link
+ * #start}, {@link #writeSnapshot} and {@link #close} block. Futures complete on the replica's
+ * threads, which callbacks must not block.
  */
 public final class Replica implements ReplicatedStore, AutoCloseable {
   public static final int COMMAND_BYTES_MAX = CommandLimits.COMMAND_BYTES_MAX;

@@ -1,6 +1,6 @@
 package bindery.raft;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.peer.v1.Progress;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.MemberClocks;

@@ -1,7 +1,7 @@
 package bindery.raft;
 
+import bindery.base.Backoff;
 import bindery.base.DurableFiles;
-import bindery.model.Backoff;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
 import bindery.peer.v1.StoreState;

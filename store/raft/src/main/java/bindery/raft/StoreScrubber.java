@@ -1,8 +1,8 @@
 package bindery.raft;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Backoff;
 import bindery.base.Quorum;
-import bindery.model.Backoff;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
 import bindery.peer.v1.StoreState;

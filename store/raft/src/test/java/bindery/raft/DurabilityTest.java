@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
+import bindery.base.Member;
 import bindery.model.Duid;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.storage.DirectoryMarker;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.storage.CommitWatermarkFile;
 import bindery.store.BindingStore;
 import java.nio.file.Path;

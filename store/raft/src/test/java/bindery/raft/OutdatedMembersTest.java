@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
 import bindery.base.DurableFiles;
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaOptions.MemberIdentity;

@@ -1,7 +1,7 @@
 package bindery.raft;
 
+import bindery.base.Member;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Raft port with raw HTTP/2 frames (RFC 9113). */
+/** Tests a member's Raft port with raw HTTP/2 frames (RFC 9113). */
 final class RaftPortTest {
   private static final byte[] PREFACE =
       "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.TestThreads;
+import bindery.base.Member;
 import bindery.log.v1.Result;
-import bindery.model.Member;
 import bindery.raft.model.ProposalException;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.propose.ProposalDispatcher;

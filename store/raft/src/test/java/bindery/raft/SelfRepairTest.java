@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how members deal with damaged files and reverted data directories. */
+/** Tests how members handle damaged files and reverted data directories. */
 class SelfRepairTest {
   private static final int LOST_ENTRIES = 30;
 

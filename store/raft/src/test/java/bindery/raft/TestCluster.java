@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
 import bindery.TestThreads;
+import bindery.base.Member;
 import bindery.log.v1.Apply;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -14,7 +15,6 @@ import bindery.log.v1.Item;
 import bindery.log.v1.Link;
 import bindery.log.v1.PutLink;
 import bindery.log.v1.Result;
-import bindery.model.Member;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaOptions.MemberIdentity;

@@ -2,6 +2,7 @@ package bindery.cli.admin;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.base.NodeApi;
 import bindery.cli.admin.ApiFanOut.ComparedReplies;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
@@ -11,7 +12,6 @@ import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
-import bindery.model.NodeApi;
 import bindery.v1.CheckStatus;
 import bindery.v1.ClusterStatus;
 import bindery.v1.Problem;

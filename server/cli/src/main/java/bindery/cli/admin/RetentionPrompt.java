@@ -2,9 +2,9 @@ package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
 import bindery.base.Plural;
+import bindery.base.Quantity;
 import bindery.command.CommandException;
 import bindery.command.Durations;
-import bindery.model.Quantity;
 import bindery.v1.CountHistoryResponse;
 import bindery.v1.SetSettingsRequest;
 import java.util.ArrayList;

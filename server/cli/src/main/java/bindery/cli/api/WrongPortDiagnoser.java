@@ -2,6 +2,7 @@ package bindery.cli.api;
 
 import bindery.apiclient.ServerList;
 import bindery.base.DevPorts;
+import bindery.base.NodeApi;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.QueryResult;
@@ -9,7 +10,6 @@ import bindery.client.UnreachableException;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.HostPort;
-import bindery.model.NodeApi;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.time.Duration;

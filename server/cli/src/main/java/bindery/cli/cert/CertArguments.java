@@ -1,6 +1,6 @@
 package bindery.cli.cert;
 
-import bindery.model.PlainName;
+import bindery.base.PlainName;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package bindery.cli.cert;
 
-import bindery.model.PlainName;
+import bindery.base.PlainName;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;

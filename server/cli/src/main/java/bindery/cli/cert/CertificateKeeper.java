@@ -1,8 +1,8 @@
 package bindery.cli.cert;
 
+import bindery.base.PlainName;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
-import bindery.model.PlainName;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.NoPrincipalException;
 import bindery.tls.Role;

@@ -2,6 +2,7 @@ package bindery.cli.feed;
 
 import bindery.base.Plural;
 import bindery.base.Scheduler;
+import bindery.base.VisibleText;
 import bindery.cli.print.FormatArguments;
 import bindery.command.ExitCode;
 import bindery.kea.check.FeederChecks;
@@ -9,7 +10,6 @@ import bindery.kea.check.KeaChecker;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaRequirement;
-import bindery.model.VisibleText;
 import bindery.v1.Finding;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

@@ -2,6 +2,8 @@ package bindery.cli.feed;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.ListenAddress;
+import bindery.base.VisibleText;
 import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
@@ -25,8 +27,6 @@ import bindery.kea.ha.options.HaSecurity;
 import bindery.kea.ha.options.KeaHaOption;
 import bindery.logging.LogFormat;
 import bindery.model.HostPort;
-import bindery.model.ListenAddress;
-import bindery.model.VisibleText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;

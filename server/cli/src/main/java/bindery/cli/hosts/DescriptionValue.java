@@ -1,9 +1,9 @@
 package bindery.cli.hosts;
 
 import bindery.base.NameSuggester;
+import bindery.base.PlainName;
 import bindery.cli.cert.CertificateKeeper;
 import bindery.model.HostPort;
-import bindery.model.PlainName;
 import bindery.node.config.ConfigProblems;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

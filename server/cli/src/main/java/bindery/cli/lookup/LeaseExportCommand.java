@@ -2,6 +2,7 @@ package bindery.cli.lookup;
 
 import bindery.argument.ArgumentConverters.Name;
 import bindery.base.DurableFiles;
+import bindery.base.FutureFailure;
 import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
@@ -11,7 +12,6 @@ import bindery.kea.config.SubnetFinder;
 import bindery.kea.syntax.KeaFormatException;
 import bindery.lookup.LeaseColumns;
 import bindery.lookup.LeaseWorkbook;
-import bindery.model.FutureFailure;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.LeasesResponse;

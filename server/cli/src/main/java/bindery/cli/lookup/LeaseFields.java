@@ -1,10 +1,10 @@
 package bindery.cli.lookup;
 
+import bindery.base.VisibleText;
 import bindery.cli.print.BindingCsvWriter;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
 import bindery.lookup.LookupJson;
-import bindery.model.VisibleText;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseHolder;
 import java.util.ArrayList;

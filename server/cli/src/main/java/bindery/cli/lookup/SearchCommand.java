@@ -1,8 +1,8 @@
 package bindery.cli.lookup;
 
+import bindery.base.VisibleText;
 import bindery.command.Invocation;
 import bindery.lookup.SearchField;
-import bindery.model.VisibleText;
 import bindery.v1.FindLeasesRequest;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package bindery.feeder.tail;
 
+import bindery.base.Backoff;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FindingSender;
-import bindery.model.Backoff;
 import bindery.v1.Finding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;

@@ -1,6 +1,7 @@
 package bindery.feeder.tail;
 
 import bindery.apiclient.ApiException;
+import bindery.base.Backoff;
 import bindery.base.Scheduler;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
@@ -11,7 +12,6 @@ import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.feeder.FilePosition;
-import bindery.model.Backoff;
 import bindery.model.LineLimit;
 import bindery.v1.Alive;
 import bindery.v1.Item;

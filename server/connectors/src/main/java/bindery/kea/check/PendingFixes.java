@@ -1,10 +1,10 @@
 package bindery.kea.check;
 
 import bindery.base.DurableFiles;
+import bindery.base.VisibleText;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaRequirement;
-import bindery.model.VisibleText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package bindery.kea.config;
 
-import bindery.model.Backoff;
+import bindery.base.Backoff;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;

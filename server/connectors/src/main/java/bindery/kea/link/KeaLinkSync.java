@@ -1,6 +1,7 @@
 package bindery.kea.link;
 
 import bindery.apiclient.ApiException;
+import bindery.base.Backoff;
 import bindery.feeder.FeederNameGuard;
 import bindery.kea.config.BackupAck;
 import bindery.kea.config.KeaConfig;
@@ -11,7 +12,6 @@ import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaLink;
 import bindery.kea.config.KeaRefusedException;
 import bindery.kea.config.KeaRequirement;
-import bindery.model.Backoff;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;

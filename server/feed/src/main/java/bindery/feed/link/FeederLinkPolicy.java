@@ -1,11 +1,11 @@
 package bindery.feed.link;
 
+import bindery.base.PrefixCover;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
 import bindery.log.v1.SourceInterfaceId;
 import bindery.log.v1.SourceSubnet;
 import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
 import bindery.store.model.Topology;
 import java.util.HashMap;
 import java.util.HashSet;

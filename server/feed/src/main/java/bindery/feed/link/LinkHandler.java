@@ -1,5 +1,6 @@
 package bindery.feed.link;
 
+import bindery.base.PlainName;
 import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.grpc.ApiCaller;
@@ -12,7 +13,6 @@ import bindery.log.v1.Refusal;
 import bindery.log.v1.Result;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import bindery.model.PlainName;
 import bindery.model.UpdateLimits;
 import bindery.raft.model.CommandLevel;
 import bindery.store.LinkUsage;

@@ -1,12 +1,12 @@
 package bindery.leasequery.active;
 
+import bindery.base.FutureFailure;
 import bindery.leasequery.answer.PageWriter;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
-import bindery.model.FutureFailure;
 import bindery.query.QueryScope;
 import bindery.query.active.ActiveAnswer;
 import bindery.store.ReadPoint;
@@ -111,7 +111,7 @@ public final class ActiveAnswerPump {
       QueryScope scope,
       ServerContext serverContext,
       ActiveQueryContext activeContext,
-      Requestor requestor,
+      RequestorAddress requestor,
       Channel channel,
       Listener listener) {
     this.query = query;

@@ -4,7 +4,7 @@ import bindery.leasequery.admission.Connection;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.wire.ActiveQuery;
 import bindery.wire.Incoming;
 import bindery.wire.Status;
@@ -28,7 +28,7 @@ public final class ActiveQuerySlot {
           "an ACTIVELEASEQUERY cannot share a connection with other queries; open another"
               + " connection");
 
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final ServerContext serverContext;
   private final Optional<ActiveQueryContext> offer;
   private final Connection owner;

@@ -12,7 +12,8 @@ import java.util.function.LongSupplier;
  * Decides which TCP queries are answered, and when. A query passes these checks in order:
  *
  * <ol>
- *   <li>{@link #rule}: its address is in the access list. Otherwise the connection is closed.
+ *   <li>{@link #rule}: its requestor's address is in the access list. Otherwise the connection is
+ *       closed.
  *   <li>{@link #admit}: there is room for its connection. Otherwise the connection is closed.
  *   <li>On this host, without TLS or a listed proxy: {@code LocalUsers} admits the owner of its
  *       socket. Otherwise the query is refused, and the connection is closed.

@@ -1,6 +1,6 @@
 package bindery.leasequery.admission;
 
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import io.netty.channel.Channel;
 
 /** Controls an open leasequery connection. All methods are thread-safe and return at once. */
@@ -8,7 +8,7 @@ public interface Connection {
   /** The reason for stopping a connection whose address is no longer allowed. */
   String NOT_LISTED = "this requestor was removed from the access list";
 
-  Requestor requestor();
+  RequestorAddress requestor();
 
   Channel channel();
 

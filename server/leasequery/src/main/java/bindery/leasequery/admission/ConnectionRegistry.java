@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks the open connections, limits their number, and picks the idle ones to close. A closed
+ * Tracks the open TCP connections, limits their number, and picks the idle ones to close. A closed
  * connection counts until its queries have ended, so that reconnecting cannot pile up queries.
  *
  * <p>Up to {@code max-connections} plus {@code max-waiting} may be open; {@link SlotQueue} decides

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Streams one bulk leasequery answer from the store to the socket, with backpressure.
  *
- * <p>A scan thread fills pages and passes each to the event loop, which writes it. The scan thread
+ * <p>A scan thread fills pages and passes each to the event loop, which sends it. The scan thread
  * keeps going, to avoid a thread handoff per page, until the answer holds {@value
  * LeasequeryLimits#PAGES_PER_ANSWER} pages or another step is queued. It resumes when the socket
  * has accepted a page.

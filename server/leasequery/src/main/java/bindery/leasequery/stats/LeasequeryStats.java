@@ -1,7 +1,7 @@
 package bindery.leasequery.stats;
 
+import bindery.base.Timings;
 import bindery.metric.CallbackMetrics;
-import bindery.model.Timings;
 import bindery.query.WithheldAnswerCounter;
 import bindery.query.WithheldReason;
 import bindery.wire.QueryType;

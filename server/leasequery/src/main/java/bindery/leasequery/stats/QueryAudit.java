@@ -81,7 +81,7 @@ public final class QueryAudit {
   }
 
   /** Creates the audit record of a query over TCP, with the proxy if there is one. */
-  public static QueryAudit of(Requestor requestor, Incoming incoming) {
+  public static QueryAudit of(RequestorAddress requestor, Incoming incoming) {
     QueryAudit audit = of(Transport.TCP, requestor.socketAddress(), incoming);
     audit.proxy = requestor.proxy();
     return audit;
@@ -232,7 +232,7 @@ public final class QueryAudit {
           "event=query by="
               + LeasequeryStats.label(transport)
               + " from="
-              + new Requestor(from, proxy)
+              + new RequestorAddress(from, proxy)
               + " xid="
               + HexFormat.of().toHexDigits(transactionId, 6)
               + " "

@@ -6,7 +6,7 @@ import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.ProxyList;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.socket.SocketChannel;
 import java.net.InetSocketAddress;
@@ -65,7 +65,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
     if (proxies.get().contains(peer.getAddress())) {
       awaitProxyHeader(channel, peer, reads);
     } else {
-      accept(channel, Requestor.direct(peer), reads);
+      accept(channel, RequestorAddress.direct(peer), reads);
     }
   }
 
@@ -73,7 +73,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
       SocketChannel channel, InetSocketAddress proxy, FrameReadAllocator reads) {
     ConnectionRegistry.Admission admission = serverContext.connections().addPending(channel);
     if (admission != ConnectionRegistry.Admission.ADMITTED) {
-      reject(channel, Requestor.direct(proxy), admission, limits.maxOpen());
+      reject(channel, RequestorAddress.direct(proxy), admission, limits.maxOpen());
       return;
     }
     ProxyHeaderDecoder decoder = new ProxyHeaderDecoder();
@@ -94,7 +94,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
                 }));
   }
 
-  private void accept(SocketChannel channel, Requestor requestor, FrameReadAllocator reads) {
+  private void accept(SocketChannel channel, RequestorAddress requestor, FrameReadAllocator reads) {
     Optional<RequestorRule> rule = serverContext.admission().rule(requestor.address());
     if (rule.isEmpty()) {
       rejectUnlisted(channel, requestor);
@@ -133,7 +133,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
   }
 
   // Nothing is read from an unlisted peer, so the log line cannot say whether it is a proxy.
-  private void rejectUnlisted(SocketChannel channel, Requestor requestor) {
+  private void rejectUnlisted(SocketChannel channel, RequestorAddress requestor) {
     serverContext.stats().lastQueries.recordUnlisted(requestor.address());
     serverContext.stats().requestorsRejected.incrementAndGet();
     if (serverContext.logLimiter().admits()) {
@@ -149,7 +149,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
 
   private void reject(
       SocketChannel channel,
-      Requestor requestor,
+      RequestorAddress requestor,
       ConnectionRegistry.Admission reason,
       int requestorLimit) {
     String warning = "";

@@ -3,7 +3,7 @@ package bindery.leasequery.tcp;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -20,7 +20,7 @@ final class ConnectionDeadlines {
   private static final String DATA_TIMEOUT_OPTION =
       "leasequery.data-timeout, or data-timeout of its entry";
 
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final ServerContext server;
   private final LongSupplier nanos;
 
@@ -33,7 +33,7 @@ final class ConnectionDeadlines {
   private long windowStartNanos;
   private long bytesAtWindowStart;
 
-  ConnectionDeadlines(Requestor requestor, ServerContext server) {
+  ConnectionDeadlines(RequestorAddress requestor, ServerContext server) {
     this.requestor = requestor;
     this.server = server;
     nanos = server.nanos();

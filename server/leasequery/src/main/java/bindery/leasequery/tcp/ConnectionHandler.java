@@ -6,7 +6,7 @@ import bindery.leasequery.admission.ConnectionRegistry;
 import bindery.leasequery.admission.ConnectionRegistry.Activity;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.model.Duid;
 import bindery.query.SharedBarrier;
 import bindery.wire.Incoming;
@@ -54,7 +54,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
   // A relay that sends one query after another pauses for less than this.
   private static final Duration FINISH_IDLE_TIME = Duration.ofSeconds(1);
 
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final ServerContext server;
   private final Channel channel;
   private final FrameDecoder frames;
@@ -67,7 +67,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
   private @Nullable ScheduledFuture<?> deadlineCheck;
 
   ConnectionHandler(
-      Requestor requestor,
+      RequestorAddress requestor,
       RequestorRule rule,
       ServerContext server,
       Optional<ActiveQueryContext> active,
@@ -85,7 +85,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
   }
 
   @Override
-  public Requestor requestor() {
+  public RequestorAddress requestor() {
     return requestor;
   }
 

@@ -15,7 +15,7 @@ import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.model.Duid;
 import bindery.query.AnswerFactory;
@@ -47,7 +47,7 @@ final class ConnectionQueries
   private static final Logger LOG = LoggerFactory.getLogger(ConnectionQueries.class);
 
   private final ConnectionHandler connection;
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final ServerContext server;
   private final AdmissionControl admission;
   private final ConnectionDeadlines deadlines;

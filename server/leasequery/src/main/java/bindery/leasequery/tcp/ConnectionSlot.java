@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Requests, holds and releases the {@code max-connections} slot that one connection needs to send
+ * Requests, holds and releases the {@code max-connections} slot that a connection needs to send
  * answers.
  *
  * <p>A query needs the slot only after its read barrier, and until its answer is written. So

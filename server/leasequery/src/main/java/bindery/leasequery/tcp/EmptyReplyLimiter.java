@@ -2,7 +2,7 @@ package bindery.leasequery.tcp;
 
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,11 +13,11 @@ import org.slf4j.LoggerFactory;
 final class EmptyReplyLimiter {
   private static final Logger LOG = LoggerFactory.getLogger(EmptyReplyLimiter.class);
 
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final ServerContext serverContext;
   private int consecutive;
 
-  EmptyReplyLimiter(Requestor requestor, ServerContext serverContext) {
+  EmptyReplyLimiter(RequestorAddress requestor, ServerContext serverContext) {
     this.requestor = requestor;
     this.serverContext = serverContext;
   }

@@ -1,8 +1,8 @@
 package bindery.leasequery.tcp;
 
-import bindery.leasequery.stats.Requestor;
+import bindery.base.TlsLimits;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.model.LineLimit;
-import bindery.model.TlsLimits;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.CertificatePrincipal;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
 public final class LeasequeryTls {
   private static final Logger LOG = LoggerFactory.getLogger(LeasequeryTls.class);
   private static final long HANDSHAKE_TIMEOUT_MILLIS = 10_000;
-  private static final AttributeKey<Requestor> REQUESTOR =
+  private static final AttributeKey<RequestorAddress> REQUESTOR =
       AttributeKey.valueOf(LeasequeryTls.class, "requestor");
 
   private final CertificateAuthenticator authenticator;
@@ -73,7 +73,7 @@ public final class LeasequeryTls {
   }
 
   /** Creates the handler for a connection, which is closed if its certificate is revoked. */
-  SslHandler newHandler(Channel channel, Requestor requestor) {
+  SslHandler newHandler(Channel channel, RequestorAddress requestor) {
     channel.attr(REQUESTOR).set(requestor);
     SslHandler handler = context.newHandler(channel.alloc());
     handler.setHandshakeTimeoutMillis(HANDSHAKE_TIMEOUT_MILLIS);
@@ -82,7 +82,7 @@ public final class LeasequeryTls {
   }
 
   /** Returns why the session's certificate may not query; empty if it may. */
-  Optional<String> rejectionReason(SSLSession session, Requestor from) {
+  Optional<String> rejectionReason(SSLSession session, RequestorAddress from) {
     try {
       CertificatePrincipal principal = authenticator.authenticate(session);
       if (principal.role() == Role.VIEWER && viewerWarnings.admits()) {
@@ -104,7 +104,7 @@ public final class LeasequeryTls {
   }
 
   // Omits the proxy, whose changing port would keep the log from merging repeated refusals.
-  void logRefused(Requestor from, String reason) {
+  void logRefused(RequestorAddress from, String reason) {
     refusals.write(NetUtil.toSocketAddressString(from.socketAddress()), reason);
   }
 }

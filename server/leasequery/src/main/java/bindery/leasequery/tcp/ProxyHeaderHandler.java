@@ -1,9 +1,9 @@
 package bindery.leasequery.tcp;
 
+import bindery.base.FutureFailure;
 import bindery.leasequery.admission.ConnectionRegistry;
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
-import bindery.model.FutureFailure;
+import bindery.leasequery.stats.RequestorAddress;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
@@ -47,7 +47,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
 
   private final InetSocketAddress proxy;
   private final ServerContext serverContext;
-  private final Consumer<Requestor> listener;
+  private final Consumer<RequestorAddress> listener;
   private @Nullable ScheduledFuture<?> timeout;
   private boolean isRefused;
 
@@ -57,7 +57,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
    * @param listener adds the handlers that serve the requestor, or closes the channel
    */
   ProxyHeaderHandler(
-      InetSocketAddress proxy, ServerContext serverContext, Consumer<Requestor> listener) {
+      InetSocketAddress proxy, ServerContext serverContext, Consumer<RequestorAddress> listener) {
     this.proxy = proxy;
     this.serverContext = serverContext;
     this.listener = listener;
@@ -82,7 +82,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
     if (protocol == HAProxyProxiedProtocol.UNKNOWN) {
       context.close();
     } else if (protocol == HAProxyProxiedProtocol.TCP4 || protocol == HAProxyProxiedProtocol.TCP6) {
-      listener.accept(new Requestor(source(header), proxy));
+      listener.accept(new RequestorAddress(source(header), proxy));
       context.fireChannelActive();
       context.pipeline().remove(this);
     } else {
@@ -125,7 +125,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
               + " listed proxy, because it sent no PROXY header; enable the header in the proxy"
               + " (HAProxy: send-proxy-v2), send this host's own queries through the proxy, or"
               + " remove the address from leasequery.proxies",
-          Requestor.direct(proxy),
+          RequestorAddress.direct(proxy),
           reason);
     }
   }
@@ -136,7 +136,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
           "event=proxy_header_invalid from={} reason=\"{}\" refused a leasequery connection with an"
               + " invalid PROXY header; configure the proxy to send version 2 for TCP clients"
               + " (HAProxy: send-proxy-v2)",
-          Requestor.direct(proxy),
+          RequestorAddress.direct(proxy),
           reason.replace("\"", "'"));
     }
   }

@@ -1,7 +1,7 @@
 package bindery.leasequery.tcp;
 
 import bindery.leasequery.stats.LeasequeryStats;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.tls.HandshakeDiagnoser;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
@@ -27,7 +27,7 @@ import java.util.function.IntSupplier;
 // A failed close is reported as a channel event.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class TlsInputHandler extends ChannelDuplexHandler {
-  private final Requestor requestor;
+  private final RequestorAddress requestor;
   private final LeasequeryTls tls;
   private final LeasequeryStats stats;
   private final IntSupplier missingBytes;
@@ -40,7 +40,10 @@ final class TlsInputHandler extends ChannelDuplexHandler {
   private boolean isShutdownFired;
 
   TlsInputHandler(
-      Requestor requestor, LeasequeryTls tls, LeasequeryStats stats, IntSupplier missingBytes) {
+      RequestorAddress requestor,
+      LeasequeryTls tls,
+      LeasequeryStats stats,
+      IntSupplier missingBytes) {
     this.requestor = requestor;
     this.tls = tls;
     this.stats = stats;

@@ -1,7 +1,7 @@
 package bindery.leasequery.tcp;
 
 import bindery.leasequery.answer.ServerContext;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
@@ -18,11 +18,11 @@ import org.slf4j.LoggerFactory;
 public final class UnlistedProxyDetector extends ChannelInboundHandlerAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(UnlistedProxyDetector.class);
 
-  private final Requestor peer;
+  private final RequestorAddress peer;
   private final ServerContext serverContext;
   private final ByteBuf start = Unpooled.wrappedBuffer(new byte[ProxySignature.SIZE]).clear();
 
-  UnlistedProxyDetector(Requestor peer, ServerContext serverContext) {
+  UnlistedProxyDetector(RequestorAddress peer, ServerContext serverContext) {
     this.peer = peer;
     this.serverContext = serverContext;
   }

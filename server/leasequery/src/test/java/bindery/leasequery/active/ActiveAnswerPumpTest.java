@@ -17,7 +17,7 @@ import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryAudit;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.log.v1.Exchange;
 import bindery.model.DhcpTime;
@@ -181,7 +181,7 @@ final class ActiveAnswerPumpTest {
             QueryScope.ALL,
             server,
             new ActiveQueryContext(OPTIONS, service),
-            Requestor.direct(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_024)),
+            RequestorAddress.direct(new InetSocketAddress(InetAddress.getLoopbackAddress(), 1_024)),
             channel,
             new EventRecorder());
     stats.activeQueries.incrementAndGet();

@@ -12,7 +12,7 @@ import bindery.leasequery.answer.ScanExecutor;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
@@ -101,7 +101,7 @@ final class ConnectionHandlerTest {
         .addLast(
             frames,
             new ConnectionHandler(
-                Requestor.direct(requestor),
+                RequestorAddress.direct(requestor),
                 serverContext.admission().rule(requestor.getAddress()).orElseThrow(),
                 serverContext,
                 Optional.empty(),

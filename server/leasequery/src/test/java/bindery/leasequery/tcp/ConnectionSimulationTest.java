@@ -14,7 +14,7 @@ import bindery.leasequery.answer.ScanExecutor;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
-import bindery.leasequery.stats.Requestor;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
@@ -143,7 +143,7 @@ final class ConnectionSimulationTest {
     FrameDecoder frames = new FrameDecoder();
     ConnectionHandler handler =
         new ConnectionHandler(
-            Requestor.direct(new InetSocketAddress(address, 1_024)),
+            RequestorAddress.direct(new InetSocketAddress(address, 1_024)),
             RULE,
             server,
             Optional.empty(),

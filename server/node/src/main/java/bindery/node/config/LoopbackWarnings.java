@@ -1,7 +1,7 @@
 package bindery.node.config;
 
+import bindery.base.Member;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import bindery.raft.model.ReplicaOptions;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package bindery.node.config;
 
 import bindery.base.DaemonThreads;
 import bindery.base.DnsLookup;
+import bindery.base.Member;
 import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

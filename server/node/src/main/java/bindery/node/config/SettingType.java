@@ -1,13 +1,13 @@
 package bindery.node.config;
 
+import bindery.base.ListenAddress;
+import bindery.base.Member;
+import bindery.base.PlainName;
+import bindery.base.Quantity;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.leasequery.udp.UdpOptions;
 import bindery.model.HostPort;
-import bindery.model.ListenAddress;
-import bindery.model.Member;
-import bindery.model.PlainName;
-import bindery.model.Quantity;
 import bindery.query.QueryScope;
 import java.net.InetSocketAddress;
 import java.nio.file.InvalidPathException;

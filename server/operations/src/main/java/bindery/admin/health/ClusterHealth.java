@@ -1,9 +1,9 @@
 package bindery.admin.health;
 
+import bindery.base.Member;
 import bindery.base.Plural;
 import bindery.base.Quorum;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;

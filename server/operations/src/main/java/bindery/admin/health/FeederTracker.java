@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Decides which sources are disconnected and tracks their lag and resyncs, from this node's feeder
- * sessions and the other members' reports. It keeps its state in memory. Times are by the monotonic
- * clock. Not thread-safe.
+ * sessions and the other members' reports. It keeps its state in memory. Times come from the
+ * monotonic clock. Not thread-safe.
  *
  * <p>A source is disconnected if it has had a long-running feeder, and no node has had contact with
  * one for {@link #DISCONNECTED_AFTER}. A feeder that does not declare its mode counts as contact.

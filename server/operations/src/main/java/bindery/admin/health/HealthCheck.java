@@ -1,7 +1,7 @@
 package bindery.admin.health;
 
+import bindery.base.NodeApi;
 import bindery.base.Plural;
-import bindery.model.NodeApi;
 import bindery.v1.CheckStatus;
 import bindery.v1.Problem;
 import java.util.List;

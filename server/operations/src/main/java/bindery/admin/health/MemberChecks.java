@@ -1,6 +1,6 @@
 package bindery.admin.health;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.v1.Problem;
 import java.util.ArrayList;

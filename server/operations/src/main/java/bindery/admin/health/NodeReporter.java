@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Builds the report that a node sends with its peer heartbeats, twice a second: its readiness, the
- * state of the feeders, and the findings of the {@link ProblemMonitor}. It has its own thread, so
- * that a slow disk does not delay the heartbeats.
+ * state of the feeders, and the findings of the {@link ProblemMonitor}. It runs on its own thread,
+ * so that a slow disk does not delay the heartbeats.
  *
  * <p>While the node is cut off from the cluster, it also makes long-running feeders fail over.
  */

@@ -2,11 +2,11 @@ package bindery.admin.health;
 
 import bindery.admin.health.HealthCheck.CheckType;
 import bindery.admin.health.HealthCheck.Verdict;
+import bindery.base.NodeApi;
 import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Source;
-import bindery.model.NodeApi;
 import bindery.v1.Problem;
 import java.util.ArrayList;
 import java.util.List;

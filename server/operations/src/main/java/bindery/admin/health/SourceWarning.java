@@ -1,8 +1,8 @@
 package bindery.admin.health;
 
 import bindery.base.HeldSweepAdvice;
+import bindery.base.NodeApi;
 import bindery.log.v1.FeederFinding;
-import bindery.model.NodeApi;
 import bindery.v1.Problem;
 import java.util.List;
 

@@ -11,7 +11,7 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
-/** Exports a replica's Raft, disk and clock status as Prometheus metrics, read at scrape time. */
+/** Exports a replica's Raft, disk and clock status as Prometheus metrics, read at each scrape. */
 public final class ReplicaMetrics {
 
   private final Replica replica;

@@ -1,6 +1,6 @@
 package bindery.admin.metrics;
 
-import bindery.admin.BindingCounter;
+import bindery.admin.BindingEstimator;
 import bindery.admin.JobStatusMapper;
 import bindery.admin.health.FeederActivity;
 import bindery.admin.health.SourceDiagnostics;
@@ -53,7 +53,7 @@ public final class StoreMetrics {
     metrics.gauge(
         "bindings",
         "Estimated number of stored bindings.",
-        view -> (double) BindingCounter.count(view));
+        view -> (double) BindingEstimator.count(view));
     metrics.gaugeBySource(
         "source_quiet_seconds",
         "Time since the source's last update or heartbeat, in cluster time; NaN if it has sent"

@@ -2,7 +2,7 @@ package bindery.admin.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ApplyLag;
 import bindery.raft.model.ReplicaStatus;

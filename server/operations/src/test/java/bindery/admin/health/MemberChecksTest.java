@@ -2,7 +2,7 @@ package bindery.admin.health;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.v1.Problem;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.admin.health.HealthCheck.CheckType;
 import bindery.admin.health.HealthCheck.Verdict;
+import bindery.base.Member;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.EndSync;
 import bindery.log.v1.Exchange;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease;
-import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.query.QueryStoreFixture;
 import bindery.raft.model.ApplyLag;

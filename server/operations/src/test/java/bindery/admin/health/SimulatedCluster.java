@@ -1,9 +1,9 @@
 package bindery.admin.health;
 
+import bindery.base.Member;
 import bindery.feed.SessionSnapshot;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Source;
-import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.v1.Open;

@@ -1,10 +1,10 @@
 package bindery.simulator.cluster;
 
+import bindery.base.Member;
 import bindery.base.Scheduler;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
-import bindery.model.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.ReplicatedStore;
 import bindery.raft.model.ApplyLag;

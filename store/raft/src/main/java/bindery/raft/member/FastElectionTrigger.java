@@ -1,9 +1,9 @@
 package bindery.raft.member;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Member;
 import bindery.base.PortProbe;
 import bindery.model.HostPort;
-import bindery.model.Member;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.Peers;

@@ -1,7 +1,7 @@
 package bindery.raft.member;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.ratis.RatisServer;
 import java.time.Duration;

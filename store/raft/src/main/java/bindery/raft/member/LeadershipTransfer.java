@@ -1,8 +1,8 @@
 package bindery.raft.member;
 
+import bindery.base.FutureFailure;
+import bindery.base.Member;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
-import bindery.model.Member;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.ratis.RatisServer;

@@ -1,9 +1,9 @@
 package bindery.raft.member;
 
 import bindery.base.DaemonThreads;
+import bindery.base.Member;
 import bindery.base.NetworkErrors;
 import bindery.base.Quorum;
-import bindery.model.Member;
 import bindery.peer.v1.Newcomer;
 import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureReply.Outcome;

@@ -1,6 +1,6 @@
 package bindery.raft.model;
 
-import bindery.model.FileShortage;
+import bindery.base.FileShortage;
 import bindery.store.model.StoreDamagedException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -1,6 +1,6 @@
 package bindery.raft.model;
 
-import bindery.model.Timings;
+import bindery.base.Timings;
 import java.time.Duration;
 
 /**

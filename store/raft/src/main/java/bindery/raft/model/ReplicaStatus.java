@@ -1,6 +1,6 @@
 package bindery.raft.model;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.peer.v1.NodeReport;
 import bindery.store.model.AppliedIndex;
 import java.util.List;

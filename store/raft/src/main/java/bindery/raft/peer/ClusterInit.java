@@ -1,7 +1,7 @@
 package bindery.raft.peer;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.HelloRequest;

@@ -1,7 +1,7 @@
 package bindery.raft.peer;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.InviteRequest;

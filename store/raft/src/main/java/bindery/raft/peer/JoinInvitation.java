@@ -1,8 +1,8 @@
 package bindery.raft.peer;
 
+import bindery.base.FutureFailure;
+import bindery.base.Member;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
-import bindery.model.Member;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.HelloRequest;

@@ -1,7 +1,7 @@
 package bindery.raft.peer;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.peer.v1.LastQueriesReply;
 import bindery.peer.v1.LastQueriesRequest;
 import bindery.v1.RequestorQuery;

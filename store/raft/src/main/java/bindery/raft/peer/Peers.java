@@ -1,7 +1,7 @@
 package bindery.raft.peer;
 
+import bindery.base.Member;
 import bindery.base.Quorum;
-import bindery.model.Member;
 import bindery.raft.model.PeerTls;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package bindery.raft.propose;
 
 import bindery.base.BackgroundRunner;
 import bindery.base.DaemonThreads;
+import bindery.base.Timings;
 import bindery.log.v1.Command;
-import bindery.model.Timings;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.raft.model.FlowControlStatus;

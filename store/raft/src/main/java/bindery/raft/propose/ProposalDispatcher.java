@@ -1,10 +1,10 @@
 package bindery.raft.propose;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Backoff;
+import bindery.base.Timings;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
-import bindery.model.Backoff;
-import bindery.model.Timings;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import bindery.raft.model.FlowControlStatus;

@@ -1,6 +1,6 @@
 package bindery.raft.propose;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.model.LogPositions;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,11 +1,11 @@
 package bindery.raft.propose;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
 import bindery.base.Plural;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
-import bindery.model.FutureFailure;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalException;

@@ -1,8 +1,8 @@
 package bindery.raft.ratis;
 
+import bindery.base.FileShortage;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
-import bindery.model.FileShortage;
 import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.storage.ApplyMarkerFile;

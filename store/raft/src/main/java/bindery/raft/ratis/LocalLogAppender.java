@@ -1,7 +1,7 @@
 package bindery.raft.ratis;
 
+import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
-import bindery.model.FutureFailure;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import com.google.protobuf.UnsafeByteOperations;

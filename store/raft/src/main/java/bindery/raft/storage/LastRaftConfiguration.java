@@ -1,7 +1,7 @@
 package bindery.raft.storage;
 
+import bindery.base.Member;
 import bindery.base.Quorum;
-import bindery.model.Member;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package bindery.raft.task;
 
-import bindery.model.FileShortage;
+import bindery.base.FileShortage;
 import bindery.raft.member.LeaderStepDown;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.model.PeriodicTask;

@@ -1,7 +1,7 @@
 package bindery.raft.task;
 
 import bindery.base.BackgroundRunner;
-import bindery.model.FileShortage;
+import bindery.base.FileShortage;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Locale;

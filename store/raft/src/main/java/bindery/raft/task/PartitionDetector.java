@@ -1,6 +1,6 @@
 package bindery.raft.task;
 
-import bindery.model.Backoff;
+import bindery.base.Backoff;
 import bindery.peer.v1.Progress;
 import java.time.Duration;
 import java.util.HashMap;

@@ -1,6 +1,6 @@
 package bindery.raft.task;
 
-import bindery.model.Backoff;
+import bindery.base.Backoff;
 import bindery.peer.v1.Progress;
 import bindery.raft.peer.PeerHeartbeats;
 import java.time.Duration;

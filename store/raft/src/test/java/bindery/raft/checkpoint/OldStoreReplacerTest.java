@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.base.DurableFiles;
+import bindery.base.Member;
 import bindery.log.v1.Command;
 import bindery.log.v1.Link;
-import bindery.model.Member;
 import bindery.raft.OldLevel;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;

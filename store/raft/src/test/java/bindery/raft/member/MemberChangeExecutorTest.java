@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DurableFiles;
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.Replica;
 import bindery.raft.ReplicaAssembly;
 import bindery.raft.TestCluster;

@@ -2,7 +2,7 @@ package bindery.raft.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.FileShortage;
+import bindery.base.FileShortage;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

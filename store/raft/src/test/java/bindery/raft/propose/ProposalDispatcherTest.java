@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.GeneratedCases;
 import bindery.base.BackgroundRunner;
+import bindery.base.Member;
 import bindery.log.v1.Command;
 import bindery.log.v1.Identity;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
-import bindery.model.Member;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.peer.v1.ProposeRequest;

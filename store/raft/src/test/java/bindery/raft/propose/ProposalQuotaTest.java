@@ -2,7 +2,7 @@ package bindery.raft.propose;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

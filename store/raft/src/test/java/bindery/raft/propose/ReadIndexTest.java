@@ -3,7 +3,7 @@ package bindery.raft.propose;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.ReadIndexReply;
 import bindery.raft.model.Leadership;

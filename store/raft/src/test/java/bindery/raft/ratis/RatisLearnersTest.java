@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.DaemonThreads;
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange;
 import java.nio.file.Path;

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests creating a new cluster from one member's directory after the loss of a majority. */
+/** Tests the creation of a cluster from one member's directory after the loss of a majority. */
 class QuorumLossRecoveryTest {
   private static final Set<String> OTHERS = Set.of("n2", "n3");
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import bindery.model.Member;
+import bindery.base.Member;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange.Add;

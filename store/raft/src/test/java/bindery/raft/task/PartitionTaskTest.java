@@ -14,7 +14,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a leader whose port is blocked. {@code deploy/fault} covers cuts between two hosts. */
+/**
+ * Tests a leader whose Raft port is blocked. {@code deploy/fault} covers cuts between two hosts.
+ */
 final class PartitionTaskTest {
   private static ReplicaOptions withProxyAtN1(ReplicaOptions options, DroppingProxy proxy) {
     return options.identity().node().equals("n1") ? proxy.inFrontOf(options) : options;

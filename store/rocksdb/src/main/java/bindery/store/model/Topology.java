@@ -1,5 +1,6 @@
 package bindery.store.model;
 
+import bindery.base.PrefixCover;
 import bindery.base.PrefixTable;
 import bindery.log.v1.Link;
 import bindery.log.v1.Prefix;
@@ -9,7 +10,6 @@ import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
-import bindery.model.PrefixCover;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Comparator;

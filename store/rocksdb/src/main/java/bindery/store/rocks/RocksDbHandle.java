@@ -1,6 +1,6 @@
 package bindery.store.rocks;
 
-import bindery.model.FileShortage;
+import bindery.base.FileShortage;
 import bindery.store.model.RocksDbStats;
 import bindery.store.model.SlowReadException;
 import bindery.store.model.StoreDamagedException;

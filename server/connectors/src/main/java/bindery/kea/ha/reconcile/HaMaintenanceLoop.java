@@ -1,6 +1,7 @@
 package bindery.kea.ha.reconcile;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.Backoff;
 import bindery.base.Scheduler;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.CoverageSender;
@@ -8,7 +9,6 @@ import bindery.kea.ha.feed.HeartbeatSender;
 import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
 import bindery.kea.ha.state.GapTracker;
-import bindery.model.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

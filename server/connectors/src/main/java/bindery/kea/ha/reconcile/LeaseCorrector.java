@@ -5,7 +5,7 @@ import bindery.kea.ha.feed.SyncAbortedException;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.server.KeaServer;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
-import bindery.kea.ha.server.LeaseLookup;
+import bindery.kea.ha.server.LeaseBatchReader;
 import bindery.kea.ha.server.LeaseVersions;
 import bindery.kea.ha.server.UnsyncedServerTracker;
 import bindery.kea.ha.state.HaContext;
@@ -97,8 +97,8 @@ public final class LeaseCorrector {
     int resolved = due.size();
     try {
       long generation = feed.awaitStream();
-      LeaseLookup found =
-          new LeaseLookup(
+      LeaseBatchReader found =
+          new LeaseBatchReader(
               poll.toRead(), keys, options.pageLeases(), context.relayVariables().get());
       long now = context.scheduler().nanoTime();
       pausedUntilNanos =
@@ -137,7 +137,7 @@ public final class LeaseCorrector {
   }
 
   private void correct(
-      ConflictQueue.Entry entry, LeaseLookup found, boolean isComplete, long generation)
+      ConflictQueue.Entry entry, LeaseBatchReader found, boolean isComplete, long generation)
       throws IOException, MalformedLeaseException, SyncAbortedException, InterruptedException {
     Conflict stored = entry.conflict();
     LeaseVersions versions = found.get(entry.key());
@@ -175,7 +175,7 @@ public final class LeaseCorrector {
    * apart since the grant, the first may never have known the lease, so the client may still use
    * it.
    */
-  private boolean isReplaced(KeaLease held, ConflictQueue.Entry entry, LeaseLookup found)
+  private boolean isReplaced(KeaLease held, ConflictQueue.Entry entry, LeaseBatchReader found)
       throws MalformedLeaseException {
     if (unsyncedServers.hasAnyServedAloneSince(held.cltt())) {
       return false;

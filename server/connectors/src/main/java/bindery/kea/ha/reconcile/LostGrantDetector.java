@@ -6,7 +6,7 @@ import bindery.kea.ha.reconcile.RecentGrants.Grant;
 import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
-import bindery.kea.ha.server.LeaseLookup;
+import bindery.kea.ha.server.LeaseBatchReader;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
@@ -111,8 +111,8 @@ public final class LostGrantDetector {
     if (newestFirst.isEmpty()) {
       return List.of();
     }
-    LeaseLookup found =
-        new LeaseLookup(
+    LeaseBatchReader found =
+        new LeaseBatchReader(
             poll.toRead(),
             newestFirst.stream().map(Grant::lease).collect(Collectors.toSet()),
             pageLeases,
@@ -148,7 +148,7 @@ public final class LostGrantDetector {
   }
 
   /** Returns 0 if no server has the lease. */
-  private static long newestCltt(LeaseLookup found, Grant grant) {
+  private static long newestCltt(LeaseBatchReader found, Grant grant) {
     try {
       return found.get(grant.lease()).byServer().values().stream()
           .mapToLong(KeaLease::cltt)

@@ -2,8 +2,8 @@ package bindery.kea.ha.state;
 
 import bindery.base.DurableFiles;
 import bindery.base.Scheduler;
+import bindery.base.VisibleText;
 import bindery.model.DhcpTime;
-import bindery.model.VisibleText;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,9 +1,9 @@
 package bindery.store.apply.job;
 
+import bindery.base.PrefixCover;
 import bindery.log.v1.Link;
 import bindery.log.v1.SourceSubnet;
 import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
 import bindery.store.model.Topology;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,6 +2,7 @@ package bindery.store.apply.job;
 
 import static bindery.store.apply.job.LinkDiff.ANY_LINK;
 
+import bindery.base.PrefixCover;
 import bindery.log.v1.Job;
 import bindery.log.v1.Link;
 import bindery.log.v1.Outliers;
@@ -9,7 +10,6 @@ import bindery.log.v1.Prefix;
 import bindery.log.v1.Rehome;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
-import bindery.model.PrefixCover;
 import bindery.store.apply.job.LinkPartIndex.Search;
 import bindery.store.apply.lease.LinkResolver;
 import bindery.store.apply.lease.OutlierSummary;

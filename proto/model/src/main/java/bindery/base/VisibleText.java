@@ -1,4 +1,4 @@
-package bindery.model;
+package bindery.base;
 
 /**
  * Escapes control and format characters in untrusted text, so that it cannot break a line, control

@@ -1,4 +1,4 @@
-package bindery.model;
+package bindery.base;
 
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;

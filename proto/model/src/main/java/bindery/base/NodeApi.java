@@ -1,4 +1,4 @@
-package bindery.model;
+package bindery.base;
 
 /** Defines constants that clients and servers of the gRPC API share. */
 public final class NodeApi {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class BindingCounterTest {
+final class BindingEstimatorTest {
   @Test
   void count_bindingsThatWereRenewed_areCountedOnce(@TempDir Path directory) {
     try (QueryStoreFixture store = QueryStoreFixture.open(directory)) {
@@ -26,8 +26,8 @@ final class BindingCounterTest {
         assertThat(view.bindingsEstimate())
             .as("the estimate counts rewritten rows again")
             .isGreaterThan(20);
-        assertThat(BindingCounter.count(view)).isEqualTo(20);
-        assertThat(BindingCounter.count(view, 10))
+        assertThat(BindingEstimator.count(view)).isEqualTo(20);
+        assertThat(BindingEstimator.count(view, 10))
             .as("too many to count")
             .isGreaterThanOrEqualTo(10);
       }

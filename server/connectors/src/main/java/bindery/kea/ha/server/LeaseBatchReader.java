@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
  * Reads a batch of leases from every given Kea server. If a server cannot look up single leases,
  * one scan of its pages serves the whole batch. Not thread-safe.
  */
-public final class LeaseLookup {
+public final class LeaseBatchReader {
   private final Map<Ipv6Address, Map<KeaServer, KeaLease>> found = new HashMap<>();
   private final Map<String, MalformedLeaseException> malformed = new HashMap<>();
   private final List<KeaServer> servers;
@@ -31,7 +31,7 @@ public final class LeaseLookup {
   private boolean hasScanned;
 
   /** Blocks until all are read, or the first call fails. */
-  public LeaseLookup(
+  public LeaseBatchReader(
       List<KeaServer> servers, Set<LeaseKey> keys, int pageLeases, RelayVariables variables)
       throws IOException, InterruptedException {
     this.servers = servers;

@@ -1,5 +1,6 @@
-package bindery.model;
+package bindery.base;
 
+import bindery.model.Ipv6Prefix;
 import java.util.Collection;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;

@@ -4,8 +4,8 @@ import bindery.base.Plural;
 import bindery.http.PageResponse;
 
 /** Builds the route service's {@code /readyz} page. */
-final class Readiness {
-  private Readiness() {}
+final class ReadinessPage {
+  private ReadinessPage() {}
 
   /**
    * Returns status 503 if the service cannot work, or if prefixes are delegated and none has a

@@ -21,12 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Rejects the calls of this host's other users on a Raft port without TLS. The API has its own
  * gate, because Ratis has its own copy of gRPC.
  */
-public final class LocalUserGate extends ServerTransportFilter implements ServerInterceptor {
+public final class RaftPortUserGate extends ServerTransportFilter implements ServerInterceptor {
   private static final Attributes.Key<LocalUsers.Connection> USER = Attributes.Key.create("user");
 
   private final LocalUsers users;
 
-  private LocalUserGate(LocalUsers users) {
+  private RaftPortUserGate(LocalUsers users) {
     this.users = users;
   }
 
@@ -37,7 +37,7 @@ public final class LocalUserGate extends ServerTransportFilter implements Server
    */
   public static void install(
       NettyServerBuilder server, LocalUsers users, ServerCallExecutorSupplier executors) {
-    LocalUserGate gate = new LocalUserGate(users);
+    RaftPortUserGate gate = new RaftPortUserGate(users);
     server
         .addTransportFilter(gate)
         .intercept(gate)

@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param socketAddress the requestor's own address and port, also if it is behind a proxy
  * @param proxy the peer that reported this address in a PROXY header; null for a direct connection
  */
-public record Requestor(InetSocketAddress socketAddress, @Nullable InetSocketAddress proxy) {
-  public static Requestor direct(InetSocketAddress peer) {
-    return new Requestor(peer, null);
+public record RequestorAddress(InetSocketAddress socketAddress, @Nullable InetSocketAddress proxy) {
+  public static RequestorAddress direct(InetSocketAddress peer) {
+    return new RequestorAddress(peer, null);
   }
 
   /** Returns the address to which the access list and the per-requestor limits apply. */

@@ -1,4 +1,4 @@
-package bindery.model;
+package bindery.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -6,11 +6,11 @@ import bindery.store.StoreView;
  * Counts the bindings in a store: exactly if there are few, otherwise by RocksDB's estimate. The
  * estimate counts each renewal that is not yet compacted as another binding.
  */
-public final class BindingCounter {
+public final class BindingEstimator {
   /** The limit for an exact count, which takes some tens of milliseconds. */
   static final long EXACT_COUNT_MAX = 50_000;
 
-  private BindingCounter() {}
+  private BindingEstimator() {}
 
   public static long count(StoreView view) {
     return count(view, EXACT_COUNT_MAX);

@@ -1,7 +1,9 @@
-package bindery.model;
+package bindery.base;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.model.Ipv6Address;
+import bindery.model.Ipv6Prefix;
 import java.util.List;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;

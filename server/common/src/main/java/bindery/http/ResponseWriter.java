@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 // Nothing needs to wait for a close.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class PageWriter {
+final class ResponseWriter {
   // Trusted Types make the browser reject any script that would parse a string as HTML.
   private static final String CONTENT_SECURITY_POLICY =
       "default-src 'self'; base-uri 'none'; form-action 'none'; object-src 'none';"
@@ -35,7 +35,7 @@ final class PageWriter {
   private final AtomicLong unsentBytes;
 
   /** Creates a writer. {@code unsentBytes} counts the complete responses of all connections. */
-  PageWriter(Channel channel, AtomicLong unsentBytes) {
+  ResponseWriter(Channel channel, AtomicLong unsentBytes) {
     this.channel = channel;
     this.unsentBytes = unsentBytes;
   }

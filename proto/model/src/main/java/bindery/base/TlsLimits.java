@@ -1,4 +1,4 @@
-package bindery.model;
+package bindery.base;
 
 /** Defines the TLS limits that apply to every port of a node. */
 public final class TlsLimits {

@@ -1,5 +1,6 @@
-package bindery.model;
+package bindery.base;
 
+import bindery.model.HostPort;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
