@@ -64,7 +64,7 @@ final class BackgroundTasksTest {
           bootstrap snapshot jobs
           apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub
           memory-probe tls-reload config-reload node-report problem-check readiness-check
-          metric-history read-point-refresh suppressed-warnings active-query-check host-addresses
+          metric-history read-point-refresh active-query-check host-addresses
           kea-source-check kea-link-import kea-checks kea-maintenance kea-last-grants
           """
               .split("\\s+"));

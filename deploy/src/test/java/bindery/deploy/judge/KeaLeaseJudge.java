@@ -6,7 +6,6 @@ import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.kea.KeaServer;
 import bindery.deploy.testbed.load.DhcpLoadGenerator;
-import bindery.model.LineLimit;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Checks that every node returns the leases that Kea itself reports. For an HA pair, it allows for
@@ -101,7 +101,7 @@ public final class KeaLeaseJudge {
    * @return the number of leases
    */
   public int awaitNodesMatchKea() throws IOException {
-    LineLimit logLimit = new LineLimit(1, DIFFERENCE_LOG_INTERVAL, System::nanoTime);
+    AtomicReference<Instant> nextPrint = new AtomicReference<>(Instant.MIN);
     try {
       await()
           .atMost(CONVERGENCE_TIMEOUT)
@@ -111,7 +111,8 @@ public final class KeaLeaseJudge {
                 try {
                   testbed.nodes().forEach(this::compare);
                 } catch (AssertionError e) {
-                  if (logLimit.admits()) {
+                  if (Instant.now().isAfter(nextPrint.get())) {
+                    nextPrint.set(Instant.now().plus(DIFFERENCE_LOG_INTERVAL));
                     System.err.println(Instant.now() + " " + e.getMessage());
                   }
                   throw e;

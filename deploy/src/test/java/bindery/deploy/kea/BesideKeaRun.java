@@ -134,8 +134,7 @@ final class BesideKeaRun {
         .allMatch(
             line ->
                 line.contains(UNLISTED)
-                    || line.matches(
-                        ".*event=(answer_withheld|notices_left_out|config_changed) .*"));
+                    || line.matches(".*event=(answer_withheld|config_changed) .*"));
     assertThat(work.resolve("query.pcap")).isNotEmptyFile();
   }
 

@@ -1,11 +1,7 @@
 package bindery.base;
 
-import bindery.model.LineLimit;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -17,13 +13,11 @@ import java.util.function.Consumer;
  * Runs named background tasks on its own daemon threads. A task that throws anything, even an
  * {@link Error}, is logged and stops no other task. A repeated task then runs again.
  *
- * <p>Each task is logged at most once a minute for each class of exception. A task that blocks
- * delays the others on its thread, so work that can block needs its own runner or thread. Threads
- * start with the first tasks. Thread-safe.
+ * <p>The programs' log filter writes one line a minute for each task and class of exception. A task
+ * that blocks delays the others on its thread, so work that can block needs its own runner or
+ * thread. Threads start with the first tasks. Thread-safe.
  */
 public final class BackgroundRunner implements AutoCloseable {
-  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
-
   // Receives each task's name before it runs. Tests replace it to make the real tasks throw.
   static volatile Consumer<String> beforeRun = name -> {};
 
@@ -39,7 +33,8 @@ public final class BackgroundRunner implements AutoCloseable {
     /**
      * Logs one failure.
      *
-     * @param summary the task's name, the exception, and the number of suppressed messages
+     * @param summary the task's name and the exception; must be the first argument of the log
+     *     statement, for the rate limit
      * @param failure must be passed to the logger, where a node detects a lack of threads
      */
     void log(String summary, Throwable failure);
@@ -47,7 +42,6 @@ public final class BackgroundRunner implements AutoCloseable {
 
   private final ScheduledExecutorService executor;
   private final FailureLog failureLog;
-  private final Map<List<?>, LineLimit> logLimits = new ConcurrentHashMap<>();
 
   /** Creates a runner with one thread, which logs failures as the event {@code task_failed}. */
   public BackgroundRunner(String threadName) {
@@ -145,18 +139,8 @@ public final class BackgroundRunner implements AutoCloseable {
     } catch (Throwable failure) {
       // Tasks are expected to fail while their owner closes what they use.
       if (!isClosed()) {
-        log(name, failure);
+        failureLog.log("task=" + name + " " + failure, failure);
       }
-    }
-  }
-
-  private void log(String name, Throwable failure) {
-    LineLimit limit =
-        logLimits.computeIfAbsent(
-            List.of(name, failure.getClass()),
-            key -> new LineLimit(1, LOG_INTERVAL, System::nanoTime));
-    if (limit.admits()) {
-      failureLog.log("task=" + name + " " + failure + limit.countedOnly(), failure);
     }
   }
 

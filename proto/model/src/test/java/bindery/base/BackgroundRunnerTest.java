@@ -38,7 +38,7 @@ final class BackgroundRunnerTest {
 
   @ParameterizedTest
   @MethodSource("failures")
-  void repeat_taskKeepsThrowing_isLoggedOnceAndAllTasksContinue(Throwable failure) {
+  void repeat_taskKeepsThrowing_isLoggedAndAllTasksContinue(Throwable failure) {
     AtomicInteger otherRuns = new AtomicInteger();
     runner.repeat(
         "bad",
@@ -54,7 +54,7 @@ final class BackgroundRunnerTest {
     runner.repeat("good", Duration.ZERO, SHORT, otherRuns::incrementAndGet);
 
     await().until(() -> runs.get() > 5 && otherRuns.get() > 5);
-    assertThat(logged).containsExactly("task=bad " + failure);
+    assertThat(logged).containsOnly("task=bad " + failure);
   }
 
   @Test
@@ -82,20 +82,6 @@ final class BackgroundRunnerTest {
     await().until(() -> runs.get() >= 3);
     runner.schedule("later", SHORT.multipliedBy(20), () -> {}).get();
     assertThat(runs).hasValue(3);
-  }
-
-  @Test
-  void runIsolated_anotherTaskOrKindOfFailure_isLoggedAtOnce() {
-    runner.runIsolated("a", () -> fail(new IllegalStateException("first")));
-    runner.runIsolated("a", () -> fail(new IllegalStateException("second")));
-    runner.runIsolated("b", () -> fail(new IllegalStateException("third")));
-    runner.runIsolated("a", () -> fail(new IllegalArgumentException("fourth")));
-
-    assertThat(logged)
-        .containsExactly(
-            "task=a java.lang.IllegalStateException: first",
-            "task=b java.lang.IllegalStateException: third",
-            "task=a java.lang.IllegalArgumentException: fourth");
   }
 
   @Test

@@ -1,7 +1,6 @@
 package bindery.command;
 
 import bindery.base.BackgroundRunner;
-import bindery.model.LineLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -27,7 +26,6 @@ public final class SystemdWatchdog implements AutoCloseable {
   private static final int NOTIFY_TIMEOUT_SECONDS = 10;
 
   private final BackgroundRunner runner = new BackgroundRunner("watchdog");
-  private final LineLimit warnings = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private final BooleanSupplier isHealthy;
   private final List<String> notifyCommand;
 
@@ -82,7 +80,7 @@ public final class SystemdWatchdog implements AutoCloseable {
   }
 
   private void warn(String problem) {
-    if (!runner.isClosed() && warnings.admits()) {
+    if (!runner.isClosed()) {
       LOG.warn(
           "event=watchdog_not_notified {}; systemd restarts this service if that lasts for"
               + " WatchdogSec",

@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Switches this process's log to one JSON object per line. */
 public final class JsonLog {
-  private static final String MESSAGE_LOGGER = "bindery.message";
+  static final String MESSAGE_LOGGER = "bindery.message";
 
   private JsonLog() {}
 

@@ -81,6 +81,9 @@ public final class LogbackProvider extends LogbackServiceProvider {
       builtInAppender = configure(context);
       context.start();
     }
+    if (getLoggerFactory() instanceof LoggerContext context) {
+      context.addTurboFilter(new LogRateLimitFilter(System::nanoTime));
+    }
   }
 
   /** Returns whether neither a user's file nor another format has replaced the text format. */

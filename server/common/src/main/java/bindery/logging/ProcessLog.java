@@ -25,7 +25,7 @@ import org.slf4j.helpers.BasicMarkerFactory;
  * Thread-safe.
  */
 public final class ProcessLog {
-  /** Marks the audit line of a leasequery, which a full queue drops first. */
+  /** Marks the audit line of a leasequery or a refused request, which a full queue drops first. */
   public static final Marker QUERY = new BasicMarkerFactory().getMarker("query");
 
   private static final long QUEUE_BYTES_MAX = 32 << 20;

@@ -1,6 +1,6 @@
 /**
- * Configures Logback without an XML file, escapes control characters in log messages, and keeps a
- * blocked standard error from stopping a service.
+ * Configures Logback without an XML file, escapes control characters in log messages, limits
+ * repeated lines, and keeps a blocked standard error from stopping a service.
  */
 @NullMarked
 package bindery.logging;

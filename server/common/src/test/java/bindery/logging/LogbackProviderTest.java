@@ -35,6 +35,7 @@ final class LogbackProviderTest {
 
     assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")).isNotNull();
     assertThat(context.getLogger("bindery.kea").getLevel()).isEqualTo(Level.INFO);
+    assertThat(context.getTurboFilterList()).singleElement().isInstanceOf(LogRateLimitFilter.class);
   }
 
   @Test

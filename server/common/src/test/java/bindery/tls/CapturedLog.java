@@ -22,7 +22,7 @@ public final class CapturedLog implements AutoCloseable {
 
   /** Captures the log of TLS rejections. */
   public static CapturedLog ofTlsRejections() {
-    return new CapturedLog(TlsRejectionLog.class);
+    return new CapturedLog(TlsRefusals.class);
   }
 
   /** Captures a logger by name, for a class that is private to another package. */

@@ -7,7 +7,6 @@ import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.feeder.AckListener.Committed;
 import bindery.model.HostPort;
-import bindery.model.LineLimit;
 import bindery.model.UpdateLimits;
 import bindery.v1.Ack;
 import bindery.v1.Batch;
@@ -60,7 +59,6 @@ public final class FeedStream implements AutoCloseable {
   // The cluster takes a feeder for stopped if it gets no clock sample for several such intervals.
   private static final Duration CLOCK_SAMPLE_INTERVAL = Duration.ofSeconds(20);
 
-  private final LineLimit retryLogLimit;
   private final Scheduler scheduler;
   private final ServerList servers;
   private final FeederId feeder;
@@ -107,7 +105,6 @@ public final class FeedStream implements AutoCloseable {
     this.options = options;
     this.listener = listener;
     scheduler = options.scheduler();
-    retryLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
     timer = scheduler.newRunner("feed-stream", 1, this::onTaskFailed);
     clockSampleNanos = scheduler.nanoTime();
     retryPolicy = new FeedRetryPolicy(options, servers.addresses().size());
@@ -514,7 +511,7 @@ public final class FeedStream implements AutoCloseable {
     boolean isPersistent =
         options.giveUpAfter().compareTo(RETRY_WARNING_THRESHOLD) > 0
             && retryPolicy.hasFailedRepeatedly();
-    if ((isPersistent || isUnauthenticated) && retryLogLimit.admits()) {
+    if (isPersistent || isUnauthenticated) {
       // the caller gets no exception, so log the reason
       LOG.warn("event=feed_tried_again cannot send to the cluster, retrying: {}", text);
     } else {

@@ -5,7 +5,6 @@ import bindery.apiclient.ApiException.Kind;
 import bindery.apiclient.FeederChecker;
 import bindery.base.Scheduler;
 import bindery.feeder.NameState.Event;
-import bindery.model.LineLimit;
 import bindery.v1.CheckFeederRequest;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.Finding;
@@ -38,7 +37,6 @@ public final class FeederNameGuard {
 
   private static final Logger LOG = LoggerFactory.getLogger(FeederNameGuard.class);
 
-  private final LineLimit failureLogLimit;
   private final FeederChecker cluster;
   private final String source;
   private final String feeder;
@@ -102,7 +100,6 @@ public final class FeederNameGuard {
     instance = newInstance();
     identity.setInstallation(installation.applyAsLong(ownPath));
     waitStartNanos = scheduler.nanoTime();
-    failureLogLimit = new LineLimit(1, Duration.ofMinutes(1), scheduler::nanoTime);
   }
 
   private synchronized long newInstance() {
@@ -229,11 +226,9 @@ public final class FeederNameGuard {
     try {
       var unused = mayWrite();
     } catch (ApiException e) {
-      if (failureLogLimit.admits()) {
-        LOG.warn(
-            "event=feed_tried_again cannot check whether another program still uses this feeder's name, retrying: {}",
-            e.getMessage());
-      }
+      LOG.warn(
+          "event=feed_tried_again cannot check whether another program still uses this feeder's name, retrying: {}",
+          e.getMessage());
     }
   }
 

@@ -2,7 +2,6 @@ package bindery.feeder;
 
 import bindery.base.DurableFiles;
 import bindery.base.Scheduler;
-import bindery.model.LineLimit;
 import bindery.v1.CheckFeederResponse;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
@@ -46,7 +45,6 @@ final class SnapshotDetector {
   private final Path file;
   private final LongPredicate isOwnInstance;
   private final Scheduler scheduler;
-  private final LineLimit logLimit;
   private final Object fileLock = new Object();
 
   @GuardedBy("this") private long session; // 0 while the file must keep its content
@@ -64,7 +62,6 @@ final class SnapshotDetector {
     this.file = file.toAbsolutePath();
     this.isOwnInstance = isOwnInstance;
     this.scheduler = scheduler;
-    logLimit = new LineLimit(1, Duration.ofHours(1), scheduler::nanoTime);
     confirmedNanos = scheduler.nanoTime();
   }
 
@@ -139,14 +136,12 @@ final class SnapshotDetector {
           return; // the feeder stops, so the old time stays right
         }
         var unused = file.toFile().delete(); // its old time would look like a snapshot
-        if (logLimit.admits()) {
-          LOG.warn(
-              "event=position_not_saved cannot write {}: {}; feeding continues, but the feeder may"
-                  + " not notice if this host returns to a snapshot; check the space and"
-                  + " permissions of its directory",
-              file,
-              e.toString());
-        }
+        LOG.warn(
+            "event=position_not_saved cannot write {}: {}; feeding continues, but the feeder may"
+                + " not notice if this host returns to a snapshot; check the space and"
+                + " permissions of its directory",
+            file,
+            e.toString());
       }
     }
   }

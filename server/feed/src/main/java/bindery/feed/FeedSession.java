@@ -14,7 +14,6 @@ import bindery.log.v1.Command;
 import bindery.log.v1.Item;
 import bindery.log.v1.Result;
 import bindery.model.Bytes;
-import bindery.model.LineLimit;
 import bindery.model.UpdateLimits;
 import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalPriority;
@@ -31,7 +30,6 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -76,8 +74,8 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final ClientConnection client;
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
+
   // Operators often cannot fix the relay, so the same warning comes with every renewal.
-  private final LineLimit warningLogLimit;
 
   @GuardedBy("this") private State state = State.NEW;
 
@@ -127,7 +125,6 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     this.client = client;
     this.feeder = feeder;
     this.onClose = onClose;
-    warningLogLimit = new LineLimit(3, Duration.ofMinutes(10), scheduler::nanoTime);
   }
 
   /** Takes over the stream's flow control. Must be called within the service method. */
@@ -415,16 +412,13 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   }
 
   private void logWarning(String source, Batch batch, ItemWarning warning) {
-    if (warningLogLimit.admits()) {
-      Exchange exchange =
-          batch.getItems((int) (warning.getSequence() - batch.getFirstSequence())).getExchange();
-      LOG.warn(
-          "event=feed_part_ignored source={} client={} {}; the leases are kept{}",
-          source,
-          Bytes.wrap(exchange.getClient().toByteArray()).hex(),
-          warning.getMessage(),
-          warningLogLimit.countedOnly());
-    }
+    Exchange exchange =
+        batch.getItems((int) (warning.getSequence() - batch.getFirstSequence())).getExchange();
+    LOG.warn(
+        "event=feed_part_ignored source={} client={} {}; the leases are kept",
+        source,
+        Bytes.wrap(exchange.getClient().toByteArray()).hex(),
+        warning.getMessage());
   }
 
   private static Batch withIncompleteResyncs(Batch batch) {

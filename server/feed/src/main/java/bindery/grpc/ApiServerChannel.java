@@ -1,7 +1,7 @@
 package bindery.grpc;
 
 import bindery.tls.HandshakeDiagnoser;
-import bindery.tls.TlsRejectionLog;
+import bindery.tls.TlsRefusals;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -15,15 +15,10 @@ import java.util.function.Consumer;
 /** Accepts API connections up to a limit and logs failed TLS handshakes. gRPC does neither. */
 final class ApiServerChannel extends NioServerSocketChannel {
   private final ApiConnectionLimiter connections;
-  private final TlsRejectionLog refusals;
   private final Consumer<Channel> onHandshakeSuccess;
 
-  ApiServerChannel(
-      ApiConnectionLimiter connections,
-      TlsRejectionLog refusals,
-      Consumer<Channel> onHandshakeSuccess) {
+  ApiServerChannel(ApiConnectionLimiter connections, Consumer<Channel> onHandshakeSuccess) {
     this.connections = connections;
-    this.refusals = refusals;
     this.onHandshakeSuccess = onHandshakeSuccess;
   }
 
@@ -63,7 +58,7 @@ final class ApiServerChannel extends NioServerSocketChannel {
                   if (failure == null) {
                     onHandshakeSuccess.accept(context.channel());
                   } else if (!(failure instanceof ClosedChannelException)) {
-                    refusals.write(from, HandshakeDiagnoser.explainAtServer(failure));
+                    TlsRefusals.log("api", from, HandshakeDiagnoser.explainAtServer(failure));
                   }
                 });
       }

@@ -4,7 +4,7 @@ import bindery.base.TlsLimits;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;
-import bindery.tls.TlsRejectionLog;
+import bindery.tls.TlsRefusals;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
@@ -25,14 +25,12 @@ public record ApiTls(CertificateAuthenticator authenticator) {
   private static final long CONNECTION_HOURS_MAX = 1;
   private static final long GRACE_MINUTES = 30;
 
-  void configure(
-      NettyServerBuilder builder, ApiConnectionLimiter connections, TlsRejectionLog refusals)
-      throws IOException {
+  void configure(NettyServerBuilder builder, ApiConnectionLimiter connections) throws IOException {
     ReloadingTls tls = authenticator.tls();
-    Consumer<Channel> closeIfRevoked = connection -> closeIfRevoked(connection, tls, refusals);
+    Consumer<Channel> closeIfRevoked = connection -> closeIfRevoked(connection, tls);
     tls.addRevocationListener(() -> connections.forEach(closeIfRevoked));
     builder
-        .channelFactory(() -> new ApiServerChannel(connections, refusals, closeIfRevoked))
+        .channelFactory(() -> new ApiServerChannel(connections, closeIfRevoked))
         .sslContext(
             GrpcSslContexts.configure(
                     SslContextBuilder.forServer(tls.keyManager()), SslProvider.JDK)
@@ -42,7 +40,7 @@ public record ApiTls(CertificateAuthenticator authenticator) {
                 .clientAuth(ClientAuth.REQUIRE)
                 .sessionTimeout(TlsLimits.RESUMED_SECONDS_MAX)
                 .build())
-        .intercept(new AuthorizationInterceptor(authenticator, refusals))
+        .intercept(new AuthorizationInterceptor(authenticator))
         // A certificate that is no longer accepted must not stay connected forever. A feeder
         // resumes on a new connection, and a running snapshot has time to finish.
         .maxConnectionAge(CONNECTION_HOURS_MAX, TimeUnit.HOURS)
@@ -50,14 +48,13 @@ public record ApiTls(CertificateAuthenticator authenticator) {
   }
 
   // Close from the TLS handler: closing the channel would wait for its streams.
-  private static void closeIfRevoked(
-      Channel connection, ReloadingTls tls, TlsRejectionLog refusals) {
+  private static void closeIfRevoked(Channel connection, ReloadingTls tls) {
     ChannelHandlerContext sslContext = connection.pipeline().context(SslHandler.class);
     if (sslContext != null) {
       tls.revocationReason(((SslHandler) sslContext.handler()).engine().getSession())
           .ifPresent(
               reason -> {
-                refusals.write(ApiServerChannel.clientAddress(connection), reason);
+                TlsRefusals.log("api", ApiServerChannel.clientAddress(connection), reason);
                 var unused = sslContext.close();
               });
     }

@@ -2,7 +2,7 @@ package bindery.grpc;
 
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificatePrincipal;
-import bindery.tls.TlsRejectionLog;
+import bindery.tls.TlsRefusals;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Grpc;
@@ -22,11 +22,9 @@ import java.util.Optional;
  */
 final class AuthorizationInterceptor implements ServerInterceptor {
   private final CertificateAuthenticator authenticator;
-  private final TlsRejectionLog refusals;
 
-  AuthorizationInterceptor(CertificateAuthenticator authenticator, TlsRejectionLog refusals) {
+  AuthorizationInterceptor(CertificateAuthenticator authenticator) {
     this.authenticator = authenticator;
-    this.refusals = refusals;
   }
 
   @Override
@@ -38,7 +36,7 @@ final class AuthorizationInterceptor implements ServerInterceptor {
       ApiPermission required = ApiPermission.requiredFor(call.getMethodDescriptor());
       String from = clientAddress(call);
       ApiCaller caller =
-          new ApiCaller(Optional.of(principal), reason -> refusals.write(from, reason));
+          new ApiCaller(Optional.of(principal), reason -> TlsRefusals.log("api", from, reason));
       if (!required.isGrantedTo(principal.role())) {
         return close(
             call,
@@ -48,7 +46,7 @@ final class AuthorizationInterceptor implements ServerInterceptor {
       }
       return Contexts.interceptCall(caller.attachTo(Context.current()), call, headers, next);
     } catch (CertificateException e) {
-      refusals.write(clientAddress(call), String.valueOf(e.getMessage()));
+      TlsRefusals.log("api", clientAddress(call), String.valueOf(e.getMessage()));
       return close(call, Status.UNAUTHENTICATED.withDescription(e.getMessage()));
     }
   }

@@ -20,7 +20,6 @@ import bindery.leasequery.udp.DatagramReadAllocator;
 import bindery.leasequery.udp.UdpOptions;
 import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.log.v1.Void;
-import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
 import bindery.query.ReadBarrier;
 import bindery.query.ReadGate;
@@ -68,9 +67,6 @@ import org.slf4j.LoggerFactory;
  * thread starts and closes the server, once; the server runs on its own threads.
  */
 public final class LeasequeryServer implements AutoCloseable {
-  /** The rate limit for warnings that requestors can trigger. */
-  static final int WARNINGS_PER_SECOND = 5;
-
   private static final Logger LOG = LoggerFactory.getLogger(LeasequeryServer.class);
 
   private static final int EVENT_LOOP_THREADS = 2;
@@ -104,7 +100,6 @@ public final class LeasequeryServer implements AutoCloseable {
   private final LeasequeryStats stats = new LeasequeryStats();
   private final ConnectionRegistry connections;
   private final ServerContext serverContext;
-  private final LineLimit logLimiter = newLogLimiter(System::nanoTime);
   private final ScanExecutor scanExecutor;
   private final EventLoopGroup eventLoops;
   private final BackgroundRunner runner = new BackgroundRunner("leasequery-timer");
@@ -113,7 +108,6 @@ public final class LeasequeryServer implements AutoCloseable {
   private final Optional<LeasequeryTls> tlsConnections;
   private final Optional<ActiveQueryContext> active;
   private final CompletableFuture<@Nullable Void> listening = new CompletableFuture<>();
-  private volatile boolean isWaitLogged;
 
   private LeasequeryServer(
       LeasequeryPorts ports,
@@ -139,8 +133,7 @@ public final class LeasequeryServer implements AutoCloseable {
                 + options.active().maxSubscriptions()
                 + options.udp().map(UdpOptions::maxQueries).orElse(0)
                 + SPARE_QUEUE_CAPACITY,
-            limits.pageBytes(),
-            logLimiter);
+            limits.pageBytes());
     gate =
         new ReadGate(
             barrier,
@@ -179,7 +172,6 @@ public final class LeasequeryServer implements AutoCloseable {
             scanExecutor,
             stats,
             admission,
-            logLimiter,
             connectionNanos,
             options.localUsers());
     eventLoops =
@@ -309,13 +301,11 @@ public final class LeasequeryServer implements AutoCloseable {
   }
 
   private void logWaiting(Throwable cause) {
-    if (!isWaitLogged) {
-      isWaitLogged = true;
-      LOG.warn(
-          "event=leasequery_waiting this node cannot answer queries yet, and will open its"
-              + " leasequery ports when it can: {}",
-          cause.getMessage());
-    }
+
+    LOG.warn(
+        "event=leasequery_waiting this node cannot answer queries yet, and will open its"
+            + " leasequery ports when it can: {}",
+        cause.getMessage());
   }
 
   private void listenIfBootstrapped() {
@@ -331,13 +321,11 @@ public final class LeasequeryServer implements AutoCloseable {
     } catch (IOException e) {
       listening.completeExceptionally(e);
     } catch (RuntimeException e) {
-      if (logLimiter.admits()) {
-        LOG.error(
-            "event=identity_unreadable cannot read the cluster's DUID from the store, so"
-                + " the leasequery ports stay closed while the node retries; restart the node if"
-                + " it continues",
-            e);
-      }
+      LOG.error(
+          "event=identity_unreadable cannot read the cluster's DUID from the store, so"
+              + " the leasequery ports stay closed while the node retries; restart the node if"
+              + " it continues",
+          e);
       scheduleReadinessCheck();
     }
   }
@@ -444,8 +432,6 @@ public final class LeasequeryServer implements AutoCloseable {
         REFRESH_INTERVAL,
         REFRESH_INTERVAL,
         () -> answers.refresh(REFRESH_INTERVAL));
-    runner.repeat(
-        "suppressed-warnings", REFRESH_INTERVAL, REFRESH_INTERVAL, this::logSuppressedWarnings);
   }
 
   private void logListening(UdpOptions udp) {
@@ -458,22 +444,6 @@ public final class LeasequeryServer implements AutoCloseable {
         udp.maxQueries(),
         udp.maxQueriesPerRequestor(),
         udp.maxPerSecond());
-  }
-
-  private void logSuppressedWarnings() {
-    long count = logLimiter.takeLeftOut();
-    if (count > 0) {
-      LOG.warn(
-          "event=notices_left_out count={} limit_per_second={} this many warnings about"
-              + " requestors were not logged because of the rate limit; check the"
-              + " bindery_leasequery_ metrics",
-          count,
-          WARNINGS_PER_SECOND);
-    }
-  }
-
-  static LineLimit newLogLimiter(LongSupplier nanoClock) {
-    return new LineLimit(WARNINGS_PER_SECOND, Duration.ofSeconds(1), nanoClock);
   }
 
   /** Returns the TCP addresses in configuration order, TLS last, even before the server listens. */
@@ -547,7 +517,6 @@ public final class LeasequeryServer implements AutoCloseable {
     eventLoops
         .shutdownGracefully(0, EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds() - 1, TimeUnit.SECONDS)
         .awaitUninterruptibly(EVENT_LOOP_SHUTDOWN_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    logSuppressedWarnings();
   }
 
   private static void closeChannels(List<Channel> channels) {

@@ -72,7 +72,7 @@ public final class AnswerFactory {
     this.views = views;
     this.nanoClock = nanoClock;
     rehomingWaiter = new RehomingWaiter(views, readExecutor, nanoClock, rehomingTimeout);
-    withheld = new WithheldAnswerCounter(nanoClock);
+    withheld = new WithheldAnswerCounter();
     this.sensitiveOptions = Set.copyOf(sensitiveOptions);
     this.onStoreFailure = onStoreFailure;
   }

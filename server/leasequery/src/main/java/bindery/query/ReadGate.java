@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -32,8 +31,6 @@ import org.slf4j.LoggerFactory;
 public final class ReadGate {
   private static final Logger LOG = LoggerFactory.getLogger(ReadGate.class);
 
-  private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-
   private final ReadBarrier barrier;
   private final ReadMode mode;
   private final Supplier<StoreView> views;
@@ -43,7 +40,6 @@ public final class ReadGate {
   private final long startNanos;
   private final AtomicReference<@Nullable ReadPoint> lastReadPoint = new AtomicReference<>();
   private final LongAdder staleReads = new LongAdder();
-  private final AtomicLong lastLogNanos;
   private final AtomicBoolean isProbing = new AtomicBoolean();
   private volatile @Nullable Throwable
       quorumFailure; // null unless the last barrier found no quorum
@@ -71,7 +67,6 @@ public final class ReadGate {
     this.nanoClock = nanoClock;
     this.wallClock = wallClock;
     startNanos = nanoClock.getAsLong();
-    lastLogNanos = new AtomicLong(nanoClock.getAsLong() - LOG_INTERVAL_NANOS);
   }
 
   /**
@@ -224,18 +219,14 @@ public final class ReadGate {
     }
   }
 
-  /** Logs at most once a second, because requestors control how often this happens. */
   private void logStaleRead(String age, String reason) {
-    long now = nanoClock.getAsLong();
-    long lastLogged = lastLogNanos.get();
-    if (now - lastLogged >= LOG_INTERVAL_NANOS && lastLogNanos.compareAndSet(lastLogged, now)) {
-      LOG.warn(
-          "event=stale_read age=\"{}\" count={} reason=\"{}\" answering a query without a"
-              + " quorum from local data of this age, as leasequery.reads allows, so recent"
-              + " changes may be missing (count is the total since startup); run bindery health",
-          age,
-          staleReads.sum(),
-          reason);
-    }
+
+    LOG.warn(
+        "event=stale_read age=\"{}\" count={} reason=\"{}\" answering a query without a"
+            + " quorum from local data of this age, as leasequery.reads allows, so recent"
+            + " changes may be missing (count is the total since startup); run bindery health",
+        age,
+        staleReads.sum(),
+        reason);
   }
 }

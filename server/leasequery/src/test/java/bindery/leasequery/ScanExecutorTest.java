@@ -21,7 +21,6 @@ import bindery.leasequery.stats.UdpDropReason;
 import bindery.leasequery.udp.UdpQueryHandler;
 import bindery.log.v1.Exchange;
 import bindery.model.Duid;
-import bindery.model.LineLimit;
 import bindery.query.Answer;
 import bindery.query.AnswerFactory;
 import bindery.query.QueryStoreFixture;
@@ -68,9 +67,7 @@ final class ScanExecutorTest {
           false);
 
   private final LeasequeryStats stats = new LeasequeryStats();
-  private final LineLimit logLimiter = LeasequeryServer.newLogLimiter(System::nanoTime);
-  private final ScanExecutor scanExecutor =
-      new ScanExecutor(1, 1, LeasequeryLimits.PAGE_BYTES_MIN, logLimiter);
+  private final ScanExecutor scanExecutor = new ScanExecutor(1, 1, LeasequeryLimits.PAGE_BYTES_MIN);
   private final CountDownLatch unblock = new CountDownLatch(1);
   private QueryStoreFixture store;
   private AnswerFactory answers;
@@ -300,7 +297,6 @@ final class ScanExecutorTest {
             scanExecutor,
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),
-            logLimiter,
             System::nanoTime,
             LocalUsers.ALL);
     EmbeddedChannel socket =

@@ -8,6 +8,7 @@ import static bindery.query.QueryStoreFixture.hex;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.log.v1.Exchange;
+import bindery.logging.LogRateLimitFilter;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
@@ -234,8 +235,9 @@ final class WithheldAnswerTest {
     log.start();
     logger.addAppender(log);
     AtomicLong nanos = new AtomicLong(-5);
+    logger.getLoggerContext().addTurboFilter(new LogRateLimitFilter(nanos::get));
     try {
-      WithheldAnswerCounter withheld = new WithheldAnswerCounter(nanos::get);
+      WithheldAnswerCounter withheld = new WithheldAnswerCounter();
       for (int i = 0; i < 3; i++) {
         withheld.increment(WithheldReason.SILENT);
         withheld.increment(WithheldReason.NEVER_FED);
@@ -244,12 +246,14 @@ final class WithheldAnswerTest {
       withheld.increment(WithheldReason.SILENT);
     } finally {
       logger.detachAppender(log);
+      logger.getLoggerContext().resetTurboFilterList();
     }
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
         .satisfiesExactly(
             first -> assertThat(first).startsWith("event=answer_withheld reason=silent count=1: "),
             other -> assertThat(other).contains("reason=never_fed count=1: ", "start a feeder"),
+            count -> assertThat(count).startsWith("event=repeats_left_out count=2 "),
             later -> assertThat(later).contains("reason=silent count=4: "));
   }
 

@@ -26,8 +26,8 @@ public final class Logging {
   }
 
   /**
-   * Enables a node's logging: a queue, INFO level, rate-limited repeats, a buffer of recent events,
-   * and logging of uncaught exceptions.
+   * Enables a node's logging: a queue, INFO level, a buffer of recent events, and logging of
+   * uncaught exceptions.
    */
   public static void enableNodeLogging(LogFormat format) {
     ProcessLog.startQueue();
@@ -43,7 +43,6 @@ public final class Logging {
         case TEXT -> {}
         case JSON -> JsonLog.enable();
       }
-      context.addTurboFilter(new LogRateLimitFilter(System::nanoTime));
       context.getLogger("bindery").setLevel(Level.INFO);
       AppenderBase<ILoggingEvent> recorder =
           new AppenderBase<>() {

@@ -14,7 +14,7 @@ import bindery.tls.CertificatePrincipal;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
-import bindery.tls.TlsRejectionLog;
+import bindery.tls.TlsRefusals;
 import bindery.tls.ValidityPolicy;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -116,8 +116,6 @@ final class NodeTls implements AutoCloseable {
   }
 
   private final class MemberTls implements PeerTls {
-    private final TlsRejectionLog refusals = new TlsRejectionLog("raft");
-
     @Override
     public X509ExtendedKeyManager keyManager() {
       return live.keyManager();
@@ -168,7 +166,7 @@ final class NodeTls implements AutoCloseable {
 
     @Override
     public void logRefusal(String from, String reason) {
-      refusals.write(from.isEmpty() ? "unknown" : from, reason);
+      TlsRefusals.log("raft", from.isEmpty() ? "unknown" : from, reason);
     }
   }
 

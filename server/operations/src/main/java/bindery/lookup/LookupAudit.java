@@ -2,10 +2,8 @@ package bindery.lookup;
 
 import bindery.grpc.AuditFields;
 import bindery.logging.ProcessLog;
-import bindery.model.LineLimit;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;
-import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -21,8 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LookupAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
-  private static final LineLimit REFUSALS =
-      new LineLimit(60, Duration.ofMinutes(1), System::nanoTime);
 
   private LookupAudit() {}
 
@@ -60,16 +56,14 @@ public final class LookupAudit {
     }
   }
 
-  /** Logs a forbidden request. Anyone can send those, so their rate is limited. */
+  /** Logs a forbidden request. Anyone can send those, so a full log queue drops them first. */
   public static void refused(LookupCaller caller, String path, String query) {
-    if (REFUSALS.admits()) {
-      LOG.info(
-          "event=lookup_refused {} path={} query={}{}",
-          who(caller),
-          quote(path),
-          quote(query),
-          REFUSALS.countedOnly());
-    }
+    LOG.info(
+        ProcessLog.QUERY,
+        "event=lookup_refused {} path={} query={}",
+        who(caller),
+        quote(path),
+        quote(query));
   }
 
   private static String fields(LookupCaller caller, String call, String search) {

@@ -2,7 +2,6 @@ package bindery.routes;
 
 import bindery.base.Backoff;
 import bindery.client.QueryResult;
-import bindery.model.LineLimit;
 import bindery.routes.BulkQueryRounds.Round;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
@@ -47,7 +46,6 @@ final class DelegationSync implements AutoCloseable {
   private final QuerySubjectStates subjects = new QuerySubjectStates();
   private final AtomicBoolean isResyncRequested = new AtomicBoolean();
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   private boolean hasBaseTime;
   private boolean canSubscribe;
@@ -261,7 +259,7 @@ final class DelegationSync implements AutoCloseable {
       return;
     }
     failures = 0;
-    if (!round.failed.isEmpty() && warningLimit.admits()) {
+    if (!round.failed.isEmpty()) {
       Map.Entry<QuerySubject, QueryResult> first = round.failed.entrySet().iterator().next();
       LOG.warn(
           "event=delegations_partly {} of the bulk queries failed; keeping the affected"

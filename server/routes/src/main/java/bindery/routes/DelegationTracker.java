@@ -2,12 +2,10 @@ package bindery.routes;
 
 import bindery.base.NextHopRule;
 import bindery.model.Ipv6Prefix;
-import bindery.model.LineLimit;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +28,6 @@ final class DelegationTracker implements DelegationReceiver {
   private final RoutePlan plan;
   private final Runnable onPlanChanged;
   private final LongSupplier nanos;
-  private final LineLimit addressWarningLimit;
 
   @GuardedBy("this") private final DelegationTable table;
 
@@ -60,7 +57,6 @@ final class DelegationTracker implements DelegationReceiver {
     this.table = table;
     this.onPlanChanged = onPlanChanged;
     this.nanos = nanos;
-    addressWarningLimit = new LineLimit(1, Duration.ofHours(1), nanos);
     completedNanos = nanos.getAsLong();
     recomputedNanos = completedNanos;
     reportedNanos = completedNanos - REPORT_NANOS;
@@ -231,7 +227,7 @@ final class DelegationTracker implements DelegationReceiver {
           table.skippedCount(),
           String.join("; ", descriptions));
     }
-    if (table.takeAddressOverflow() && addressWarningLimit.admits()) {
+    if (table.takeAddressOverflow()) {
       LOG.warn(
           "event=addresses_without_route this relay has more than {} leased addresses, so some get"
               + " no host route; prefixes are not affected. Raise --routes-max and -Xmx (see"

@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.model.LineLimit;
 import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.KernelRoutes.Refusal;
 import bindery.routes.kernel.RouteChange;
@@ -37,7 +36,6 @@ final class KernelRouteSync {
   private final RouteReadSchedule schedule;
   private final Executor scanner;
   private final LongSupplier nanos;
-  private final LineLimit warningLimit;
 
   private @Nullable FutureTask<?> scan;
   private ScanPause scanPause = new ScanPause(SCAN_PAUSE_MAX);
@@ -63,7 +61,6 @@ final class KernelRouteSync {
     this.scanner = scanner;
     this.nanos = nanos;
     reader = new KernelRouteReader(plan, kernel);
-    warningLimit = new LineLimit(5, Duration.ofMinutes(10), nanos);
   }
 
   /**
@@ -239,14 +236,11 @@ final class KernelRouteSync {
       schedule.requestListing(RETRY_NANOS); // The kernel has a route that the plan does not know.
     }
     schedule.requestCheck(RETRY_NANOS);
-    if (warningLimit.admits()) {
-      LOG.warn(
-          "event=routes_refused count={} the kernel refused route changes; retrying in 10 s. The"
-              + " first is for {}: {}{}",
-          refused.size(),
-          refused.get(0).prefix(),
-          refused.get(0).reason(),
-          warningLimit.countedOnly());
-    }
+    LOG.warn(
+        "event=routes_refused count={} the kernel refused route changes; retrying in 10 s. The"
+            + " first is for {}: {}",
+        refused.size(),
+        refused.get(0).prefix(),
+        refused.get(0).reason());
   }
 }

@@ -1,11 +1,9 @@
 package bindery.routes;
 
-import bindery.model.LineLimit;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.routes.kernel.Neighbor;
 import bindery.routes.kernel.NeighborProbe;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -28,7 +26,6 @@ final class NextHopProber implements AutoCloseable {
   private final Supplier<InterfaceSnapshot> interfaces;
   private final DelegationTracker delegations;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   NextHopProber(
       NeighborProbe probe, Supplier<InterfaceSnapshot> interfaces, DelegationTracker delegations) {
@@ -61,12 +58,10 @@ final class NextHopProber implements AutoCloseable {
       Set<Neighbor> batch = delegations.takeProbes(interfaces.get(), probe.batchSize());
       delegations.onProbed(probe.probe(batch));
     } catch (IOException e) {
-      if (warningLimit.admits()) {
-        LOG.warn(
-            "event=probes_failed cannot check next hops by neighbor discovery; treating them as"
-                + " offline and retrying: {}",
-            e.getMessage());
-      }
+      LOG.warn(
+          "event=probes_failed cannot check next hops by neighbor discovery; treating them as"
+              + " offline and retrying: {}",
+          e.getMessage());
       delegations.onProbed(Set.of());
       TimeUnit.SECONDS.sleep(1);
     }

@@ -5,7 +5,6 @@ import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
 import bindery.metric.PrometheusTextFormatter;
-import bindery.model.LineLimit;
 import bindery.routes.kernel.DryRunRoutes;
 import bindery.routes.kernel.InterfaceMonitor;
 import bindery.routes.kernel.IpCommand;
@@ -18,7 +17,6 @@ import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.InetSocketAddress;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -55,7 +53,6 @@ public final class RouteService implements AutoCloseable {
   private final KernelRouteSync kernelSync;
   private final RouteReadSchedule readSchedule;
   private final Semaphore changed = new Semaphore(0);
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(1), System::nanoTime);
   private volatile boolean isKernelFailing;
 
   public RouteService(RouteOptions options) {
@@ -168,12 +165,10 @@ public final class RouteService implements AutoCloseable {
     try {
       return interfaces.refresh();
     } catch (IOException e) {
-      if (warningLimit.admits()) {
-        LOG.warn(
-            "event=interfaces_unreadable cannot list this host's interfaces; using the last known"
-                + " ones: {}",
-            e.getMessage());
-      }
+      LOG.warn(
+          "event=interfaces_unreadable cannot list this host's interfaces; using the last known"
+              + " ones: {}",
+          e.getMessage());
       return false;
     }
   }

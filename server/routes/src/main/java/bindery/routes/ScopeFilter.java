@@ -5,7 +5,6 @@ import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
-import bindery.model.LineLimit;
 import bindery.model.OptionCode;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
@@ -14,7 +13,6 @@ import bindery.wire.QueryKey;
 import bindery.wire.RelayData;
 import bindery.wire.RelayHop;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +37,6 @@ final class ScopeFilter {
   private static final int LINK_LENGTH = 64;
 
   private final Supplier<InterfaceSnapshot> interfaces;
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   @GuardedBy("this") private final Map<Ipv6Address, QuerySubject> learned = new HashMap<>();
 
@@ -80,7 +77,7 @@ final class ScopeFilter {
     Ipv6Address address = nearest.get().linkAddress();
     if (learned.size() < LEARNED_MAX || learned.containsKey(address)) {
       learned.put(address, subject);
-    } else if (!links.longestMatch(address).values().contains(subject) && warningLimit.admits()) {
+    } else if (!links.longestMatch(address).values().contains(subject)) {
       LOG.warn(
           "event=too_many_link_addresses the clients of this relay have more than {} link-addresses;"
               + " a shared subscription can lose the routes for further ones, such as {}, until the"

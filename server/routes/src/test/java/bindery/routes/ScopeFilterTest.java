@@ -5,6 +5,7 @@ import static bindery.routes.RouteSamples.hop;
 import static bindery.routes.RouteSamples.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.logging.LogRateLimitFilter;
 import bindery.model.Duid;
 import bindery.routes.kernel.InterfaceSnapshot;
 import bindery.wire.ClientData;
@@ -73,6 +74,7 @@ final class ScopeFilterTest {
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
+    logger.getLoggerContext().addTurboFilter(new LogRateLimitFilter(() -> 0));
     try {
       for (int i = 0; i < ScopeFilter.LEARNED_MAX; i++) {
         filter.learn(LINK, from(OTHER, hop("fd00::" + Integer.toHexString(i), "fe80::1")));
@@ -90,6 +92,7 @@ final class ScopeFilterTest {
           .startsWith("[WARN] event=too_many_link_addresses");
     } finally {
       logger.detachAppender(log);
+      logger.getLoggerContext().resetTurboFilterList();
     }
   }
 }

@@ -12,7 +12,6 @@ import bindery.feeder.FeedTracker;
 import bindery.feeder.FeedTracker.AckedProgress;
 import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.feeder.FilePosition;
-import bindery.model.LineLimit;
 import bindery.v1.Alive;
 import bindery.v1.Item;
 import java.io.IOException;
@@ -44,7 +43,6 @@ final class TailerSession {
   private static final Duration MISSING_WARNING_DELAY = Duration.ofSeconds(2);
   private static final Duration RESYNC_DELAY_MIN = Duration.ofSeconds(1);
   private static final Duration RESYNC_DELAY_MAX = Duration.ofSeconds(30);
-  private static final Duration WARNING_INTERVAL = Duration.ofMinutes(10);
 
   private final TailerOptions options;
   private final TailerInput input;
@@ -59,10 +57,6 @@ final class TailerSession {
   private final Consumer<String> lossListener;
   private final Optional<PositionFile> positionFile;
   private final Scheduler scheduler;
-  private final LineLimit rowWarnings;
-  private final LineLimit missingWarnings;
-  private final LineLimit unfinishedWarnings;
-  private final LineLimit saveWarnings;
   private final TailerDelay delay;
 
   private final TailerCoverage coverage;
@@ -130,10 +124,6 @@ final class TailerSession {
     lossCheck = context.lossCheck();
     lossListener = context.lossListener();
     scheduler = context.scheduler();
-    rowWarnings = new LineLimit(10, Duration.ofMinutes(1), scheduler::nanoTime);
-    missingWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
-    unfinishedWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
-    saveWarnings = new LineLimit(1, WARNING_INTERVAL, scheduler::nanoTime);
     delay = new TailerDelay(scheduler, scheduler::nanoTime);
     savedNanos = scheduler.nanoTime() - SAVE_INTERVAL_NANOS;
     writer = new FeedEntryWriter(stream, tracker);
@@ -254,12 +244,10 @@ final class TailerSession {
       initialBytes = opened.unreadBytes();
     } catch (NoSuchFileException e) {
       resyncDelay = previousDelay;
-      if (missingWarnings.admits()) {
-        LOG.warn(
-            "event=lease_file_missing {}: the lease file does not exist; waiting for it"
-                + " to be created; check the path and that the DHCP server is running",
-            input.file());
-      }
+      LOG.warn(
+          "event=lease_file_missing {}: the lease file does not exist; waiting for it"
+              + " to be created; check the path and that the DHCP server is running",
+          input.file());
       state.sleep(options.pollInterval());
       return;
     }
@@ -372,7 +360,7 @@ final class TailerSession {
       return false;
     }
     long unread = current.unreadBytes();
-    if (unread > 0 && unread == unfinishedBytes && unfinishedWarnings.admits()) {
+    if (unread > 0 && unread == unfinishedBytes) {
       LOG.warn(
           "event=resync_incomplete {} ends in the middle of an entry; the resync removes no leases"
               + " until the DHCP server writes the rest",
@@ -450,13 +438,8 @@ final class TailerSession {
     if (phase == Phase.TAILING) {
       failedFileNumber = location.fileNumber();
     }
-    if (failedRows.add(malformed.lease(), malformed.lines(), malformed.reason())
-        && rowWarnings.admits()) {
-      LOG.warn(
-          "event=row_malformed {}: {}; skipped{}",
-          malformed.lines(),
-          malformed.reason(),
-          rowWarnings.countedOnly());
+    if (failedRows.add(malformed.lease(), malformed.lines(), malformed.reason())) {
+      LOG.warn("event=row_malformed {}: {}; skipped", malformed.lines(), malformed.reason());
     }
   }
 
@@ -483,7 +466,7 @@ final class TailerSession {
   }
 
   private void warnIfMissing(LeaseJournal.Tail current) {
-    if (current.missingFor().compareTo(MISSING_WARNING_DELAY) > 0 && missingWarnings.admits()) {
+    if (current.missingFor().compareTo(MISSING_WARNING_DELAY) > 0) {
       LOG.warn(
           "event=lease_file_missing {}: the lease file was deleted or renamed; still reading the"
               + " open file, and waiting for a new one",
@@ -549,13 +532,11 @@ final class TailerSession {
       savedSession = session;
       isSavedClean = isClean;
     } catch (IOException e) {
-      if (saveWarnings.admits()) {
-        LOG.warn(
-            "event=position_not_saved {}; feeding continues, but after a restart some"
-                + " rows will be read again; check the space and permissions of the position"
-                + " file's directory",
-            e.toString());
-      }
+      LOG.warn(
+          "event=position_not_saved {}; feeding continues, but after a restart some"
+              + " rows will be read again; check the space and permissions of the position"
+              + " file's directory",
+          e.toString());
     }
   }
 

@@ -7,7 +7,6 @@ import bindery.base.Scheduler;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.FindingSender;
 import bindery.kea.config.KeaRequirement;
-import bindery.model.LineLimit;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
@@ -23,7 +22,6 @@ public final class FindingReporter implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(FindingReporter.class);
 
   private final BackgroundRunner runner;
-  private final LineLimit warnings;
 
   private final KeaChecker checker;
   private final FindingSender sender;
@@ -40,7 +38,6 @@ public final class FindingReporter implements AutoCloseable {
     this.checker = checker;
     sender = new FindingSender(servers, source, feeder, scheduler::nanoTime);
     runner = scheduler.newRunner("kea-checks", 1, FindingReporter::logFailure);
-    warnings = new LineLimit(1, Duration.ofHours(1), scheduler::nanoTime);
   }
 
   /** Also passes each change of the findings to a listener. Call it before {@link #start}. */
@@ -105,7 +102,7 @@ public final class FindingReporter implements AutoCloseable {
   }
 
   private void warnNotReported(String reason) {
-    if (!runner.isClosed() && warnings.admits()) {
+    if (!runner.isClosed()) {
       LOG.warn(
           "event=kea_check_not_reported {}; the nodes do not show the results of the feeder's checks of Kea until a retry succeeds",
           reason);

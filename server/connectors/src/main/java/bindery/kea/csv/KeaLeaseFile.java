@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 final class KeaLeaseFile implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLeaseFile.class);
-  private static final int TORN_ROWS_LOGGED_MAX = 10;
   private static final String BYTE_ORDER_MARK = FileSignature.BYTE_ORDER_MARK;
   private static final String HEADER_START = "address,duid,";
 
@@ -59,7 +58,6 @@ final class KeaLeaseFile implements Closeable {
   private boolean isOutdated;
   private long rowsBefore; // in earlier files
   private long indexedLines;
-  private long tornRows;
 
   private KeaLeaseFile(Path path, IdentifiedFile opened, int sortBufferBytes) throws IOException {
     name = path.toString();
@@ -347,14 +345,13 @@ final class KeaLeaseFile implements Closeable {
     if (row == null) {
       return text;
     }
-    if (tornRows++ < TORN_ROWS_LOGGED_MAX) {
-      LOG.warn(
-          "event=row_warning {}: the line begins with a part of another row or with zeros, as after a full disk"
-              + " or a power cut; the whole row after that is fed; Kea drops this line at its next cleanup or start, so the"
-              + " lease can be missing from then until the client renews; check the disk, and see"
-              + " docs/troubleshoot.md#a-row-cannot-be-fed",
-          line);
-    }
+
+    LOG.warn(
+        "event=row_warning {}: the line begins with a part of another row or with zeros, as after a full disk"
+            + " or a power cut; the whole row after that is fed; Kea drops this line at its next cleanup or start, so the"
+            + " lease can be missing from then until the client renews; check the disk, and see"
+            + " docs/troubleshoot.md#a-row-cannot-be-fed",
+        line);
     return row;
   }
 

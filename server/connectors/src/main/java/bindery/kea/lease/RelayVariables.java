@@ -1,9 +1,7 @@
 package bindery.kea.lease;
 
-import bindery.model.LineLimit;
 import bindery.v1.RelayHop;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +25,6 @@ public final class RelayVariables {
 
   private final Map<String, List<RelayField>> fieldsByName;
   private final boolean hasSingleWriter;
-  private final LineLimit logLimit = new LineLimit(1, Duration.ofMinutes(10), System::nanoTime);
 
   private RelayVariables(Map<String, List<RelayField>> fieldsByName, boolean hasSingleWriter) {
     this.fieldsByName = fieldsByName;
@@ -79,14 +76,11 @@ public final class RelayVariables {
           addFields(variable.getValue(), value, correction);
         }
       } catch (IllegalArgumentException e) {
-        if (logLimit.admits()) {
-          LOG.warn(
-              "event=kea_variable_ignored binding variable {} of a lease: {}; the lease keeps Kea's relay data;"
-                  + " if you changed the variable's expression, also change its name{}",
-              variable.getKey(),
-              e.getMessage(),
-              logLimit.countedOnly());
-        }
+        LOG.warn(
+            "event=kea_variable_ignored binding variable {} of a lease: {}; the lease keeps Kea's relay data;"
+                + " if you changed the variable's expression, also change its name",
+            variable.getKey(),
+            e.getMessage());
         return stored;
       }
     }

@@ -109,15 +109,13 @@ public final class ActiveQuerySlot {
   }
 
   private Incoming.Refused overLimit(ActiveQuery query, int limit, String option) {
-    if (serverContext.logLimiter().admits()) {
-      LOG.warn(
-          "event=active_queries_exhausted limit={} option={} from={} refused an active"
-              + " leasequery because the limit of subscriptions is reached; raise the named"
-              + " option",
-          limit,
-          option,
-          requestor);
-    }
+    LOG.warn(
+        "event=active_queries_exhausted limit={} option={} from={} refused an active"
+            + " leasequery because the limit of subscriptions is reached; raise the named"
+            + " option",
+        limit,
+        option,
+        requestor);
     Status status =
         new Status(StatusCode.QUERY_TERMINATED, "too many active queries; try again later");
     return Refusals.of(query, status, true);

@@ -1,6 +1,5 @@
 package bindery.leasequery.answer;
 
-import bindery.model.LineLimit;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -29,7 +28,7 @@ public final class ScanExecutor implements AutoCloseable {
   private final ThreadPoolExecutor executor;
   private final ThreadLocal<byte[]> page;
 
-  public ScanExecutor(int threadCount, int queueCapacity, int pageBytes, LineLimit logLimiter) {
+  public ScanExecutor(int threadCount, int queueCapacity, int pageBytes) {
     AtomicInteger number = new AtomicInteger();
     executor =
         new ThreadPoolExecutor(
@@ -47,12 +46,10 @@ public final class ScanExecutor implements AutoCloseable {
               if (pool.isShutdown()) {
                 throw new RejectedExecutionException("the node is stopping");
               }
-              if (logLimiter.admits()) {
-                LOG.warn(
-                    "event=scans_full limit={} the queue for store reads is full, so"
-                        + " leasequeries wait or fail; add CPUs if it continues",
-                    queueCapacity);
-              }
+              LOG.warn(
+                  "event=scans_full limit={} the queue for store reads is full, so"
+                      + " leasequeries wait or fail; add CPUs if it continues",
+                  queueCapacity);
               throw new RejectedExecutionException(
                   "the server is overloaded: its read queue is full (limit "
                       + queueCapacity

@@ -5,7 +5,6 @@ import bindery.leasequery.admission.AdmissionControl;
 import bindery.leasequery.admission.ConnectionRegistry;
 import bindery.leasequery.admission.LeasequeryLimits;
 import bindery.leasequery.stats.LeasequeryStats;
-import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
 import bindery.query.CachedAnswers;
 import bindery.store.ReadPoint;
@@ -18,7 +17,6 @@ import java.util.function.Supplier;
 /**
  * Holds the limits, services and counters that all connections of a leasequery server share.
  *
- * @param logLimiter rate-limits the log lines that requestors can trigger
  * @param nanos the monotonic clock of the connections' timeouts
  */
 public record ServerContext(
@@ -28,7 +26,6 @@ public record ServerContext(
     ScanExecutor scanExecutor,
     LeasequeryStats stats,
     AdmissionControl admission,
-    LineLimit logLimiter,
     LongSupplier nanos,
     LocalUsers localUsers) {
   public ConnectionRegistry connections() {

@@ -136,14 +136,12 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
   private void rejectUnlisted(SocketChannel channel, RequestorAddress requestor) {
     serverContext.stats().lastQueries.recordUnlisted(requestor.address());
     serverContext.stats().requestorsRejected.incrementAndGet();
-    if (serverContext.logLimiter().admits()) {
-      LOG.warn(
-          "event=requestor_not_listed from={} option=leasequery.requestors refused a"
-              + " leasequery connection from an address that is not listed; if it is a relay,"
-              + " add it to this option{}",
-          requestor,
-          requestor.proxy() == null ? "; if it is a proxy, add it to leasequery.proxies" : "");
-    }
+    LOG.warn(
+        "event=requestor_not_listed from={} option=leasequery.requestors refused a"
+            + " leasequery connection from an address that is not listed; if it is a relay,"
+            + " add it to this option{}",
+        requestor,
+        requestor.proxy() == null ? "; if it is a proxy, add it to leasequery.proxies" : "");
     channel.close();
   }
 
@@ -187,7 +185,7 @@ public final class ConnectionAcceptor extends ChannelInitializer<SocketChannel> 
       }
       case STOPPING, ADMITTED -> {}
     }
-    if (!warning.isEmpty() && serverContext.logLimiter().admits()) {
+    if (!warning.isEmpty()) {
       LOG.warn(
           "{} from={} closed a new leasequery connection because {}",
           warning,

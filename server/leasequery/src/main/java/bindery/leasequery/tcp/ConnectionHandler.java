@@ -284,7 +284,7 @@ final class ConnectionHandler extends SimpleChannelInboundHandler<ByteBuf> imple
       return;
     }
     moveTo(ConnectionState.HALF_CLOSED);
-    if (frames.hasPartialFrame() && server.logLimiter().admits()) {
+    if (frames.hasPartialFrame()) {
       LOG.warn(
           "event=frame_cut_off from={} missing={} the requestor closed its connection in"
               + " the middle of a message, with this many bytes missing; check the requestor",

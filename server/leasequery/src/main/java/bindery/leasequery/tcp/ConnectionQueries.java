@@ -272,13 +272,11 @@ final class ConnectionQueries
   /** Drops a message without a reply and stops reading (V-04). */
   private void discard(int queryType, String reason) {
     server.stats().queries(Transport.TCP, queryType, QueryOutcome.DISCARDED).incrementAndGet();
-    if (server.logLimiter().admits()) {
-      LOG.warn(
-          "event=message_discarded from={} reason=\"{}\" discarded a message that is not a"
-              + " valid query; closing the connection without replying to it; check the requestor",
-          requestor,
-          reason);
-    }
+    LOG.warn(
+        "event=message_discarded from={} reason=\"{}\" discarded a message that is not a"
+            + " valid query; closing the connection without replying to it; check the requestor",
+        requestor,
+        reason);
     connection.drain();
   }
 
@@ -324,16 +322,14 @@ final class ConnectionQueries
     }
     long millis = server.limits().waiting().maxWait().toMillis();
     server.stats().waitTimeouts.incrementAndGet();
-    if (server.logLimiter().admits()) {
-      LOG.warn(
-          "event=connection_wait_timeout from={} waited_ms={} waiting={} option={} a query"
-              + " waited longer than leasequery.max-wait for a free slot, so its connection is"
-              + " closed; raise the named option, or look for slow relays",
-          requestor,
-          millis,
-          server.stats().connectionsWaiting.get(),
-          slot.isQueued() ? "leasequery.max-connections" : "leasequery.max-queries-per-requestor");
-    }
+    LOG.warn(
+        "event=connection_wait_timeout from={} waited_ms={} waiting={} option={} a query"
+            + " waited longer than leasequery.max-wait for a free slot, so its connection is"
+            + " closed; raise the named option, or look for slow relays",
+        requestor,
+        millis,
+        server.stats().connectionsWaiting.get(),
+        slot.isQueued() ? "leasequery.max-connections" : "leasequery.max-queries-per-requestor");
     terminate("the server is busy: the query waited " + millis + " ms; try again later");
     connection.drain();
   }

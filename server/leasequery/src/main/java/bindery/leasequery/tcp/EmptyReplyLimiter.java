@@ -35,15 +35,13 @@ final class EmptyReplyLimiter {
     }
     if (consecutive == limit) {
       serverContext.stats().emptyRepliesExceeded.incrementAndGet();
-      if (serverContext.logLimiter().admits()) {
-        LOG.warn(
-            "event=empty_replies_exceeded from={} count={}"
-                + " option=leasequery.max-empty-replies closing the connection after this many"
-                + " consecutive queries found nothing; look for a scan, or for a relay whose"
-                + " leases are not fed",
-            requestor,
-            consecutive);
-      }
+      LOG.warn(
+          "event=empty_replies_exceeded from={} count={}"
+              + " option=leasequery.max-empty-replies closing the connection after this many"
+              + " consecutive queries found nothing; look for a scan, or for a relay whose"
+              + " leases are not fed",
+          requestor,
+          consecutive);
     }
     return true;
   }

@@ -2,13 +2,12 @@ package bindery.leasequery.tcp;
 
 import bindery.base.TlsLimits;
 import bindery.leasequery.stats.RequestorAddress;
-import bindery.model.LineLimit;
 import bindery.tls.CertificateAuthenticator;
 import bindery.tls.CertificateNameVerifier;
 import bindery.tls.CertificatePrincipal;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
-import bindery.tls.TlsRejectionLog;
+import bindery.tls.TlsRefusals;
 import io.netty.channel.Channel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
@@ -22,7 +21,6 @@ import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.security.cert.CertificateException;
-import java.time.Duration;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.slf4j.Logger;
@@ -41,8 +39,6 @@ public final class LeasequeryTls {
   private final CertificateAuthenticator authenticator;
   private final SslContext context;
   private final ChannelGroup openChannels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE);
-  private final LineLimit viewerWarnings = new LineLimit(20, Duration.ofHours(1), System::nanoTime);
-  private final TlsRejectionLog refusals = new TlsRejectionLog("leasequery");
 
   public LeasequeryTls(LeasequeryTlsOptions options) throws IOException {
     authenticator = options.authenticator();
@@ -85,7 +81,7 @@ public final class LeasequeryTls {
   Optional<String> rejectionReason(SSLSession session, RequestorAddress from) {
     try {
       CertificatePrincipal principal = authenticator.authenticate(session);
-      if (principal.role() == Role.VIEWER && viewerWarnings.admits()) {
+      if (principal.role() == Role.VIEWER) {
         LOG.warn(
             "event=viewer_leasequery from={} name={} this requestor has a viewer certificate, which can"
                 + " also export every lease; if it is a relay, issue one with --role relay and revoke this one",
@@ -105,6 +101,6 @@ public final class LeasequeryTls {
 
   // Omits the proxy, whose changing port would keep the log from merging repeated refusals.
   void logRefused(RequestorAddress from, String reason) {
-    refusals.write(NetUtil.toSocketAddressString(from.socketAddress()), reason);
+    TlsRefusals.log("leasequery", NetUtil.toSocketAddressString(from.socketAddress()), reason);
   }
 }

@@ -141,7 +141,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
     }
   }
 
-  /** Counts and closes the connection, once. Returns true if the caller should log a warning. */
+  /** Counts and closes the connection, once. Returns false if it was already refused. */
   private boolean refuse(ChannelHandlerContext context) {
     if (isRefused) {
       return false;
@@ -149,7 +149,7 @@ final class ProxyHeaderHandler extends SimpleChannelInboundHandler<HAProxyMessag
     isRefused = true;
     serverContext.stats().proxyHeaderErrors.incrementAndGet();
     context.close();
-    return serverContext.logLimiter().admits();
+    return true;
   }
 
   // Netty also calls this when the channel has closed.

@@ -46,13 +46,11 @@ public final class UnlistedProxyDetector extends ChannelInboundHandlerAdapter {
 
   private void refuse(ChannelHandlerContext context) {
     serverContext.stats().proxyHeaderErrors.incrementAndGet();
-    if (serverContext.logLimiter().admits()) {
-      LOG.warn(
-          "event=proxy_not_listed from={} option=leasequery.proxies refused a leasequery connection"
-              + " that starts with a PROXY header, because its address is not a listed proxy; if it"
-              + " is your proxy, add it to this option",
-          peer);
-    }
+    LOG.warn(
+        "event=proxy_not_listed from={} option=leasequery.proxies refused a leasequery connection"
+            + " that starts with a PROXY header, because its address is not a listed proxy; if it"
+            + " is your proxy, add it to this option",
+        peer);
     var unused = context.close();
   }
 }

@@ -6,6 +6,7 @@ import bindery.leasequery.answer.Refusals;
 import bindery.leasequery.answer.ServerContext;
 import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
+import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.leasequery.stats.UdpDropReason;
 import bindery.model.Duid;
@@ -22,7 +23,6 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.DatagramPacket;
-import io.netty.util.NetUtil;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -249,14 +249,12 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
     stats.queries(Transport.UDP, udpQuery.type(), outcome).incrementAndGet();
     if (reply.omittedLinks() > 0) {
       stats.udpLinksOmitted.addAndGet(reply.omittedLinks());
-      if (serverContext.logLimiter().admits()) {
-        LOG.warn(
-            "event=links_left_out from={} count={}: a UDP reply omits links of the client, because"
-                + " all their addresses resolve to other links; give each link its own prefix or"
-                + " alias with bindery link put",
-            NetUtil.toSocketAddressString(udpQuery.from()),
-            reply.omittedLinks());
-      }
+      LOG.warn(
+          "event=links_left_out from={} count={}: a UDP reply omits links of the client, because"
+              + " all their addresses resolve to other links; give each link its own prefix or"
+              + " alias with bindery link put",
+          RequestorAddress.direct(udpQuery.from()),
+          reply.omittedLinks());
     }
     long nanos = System.nanoTime() - startNanos;
     udpQuery
@@ -279,11 +277,11 @@ public final class UdpQueryHandler extends SimpleChannelInboundHandler<DatagramP
 
   private void drop(UdpDropReason dropReason, InetSocketAddress from, String reason) {
     stats.udpDropped(dropReason).incrementAndGet();
-    if (dropReason != UdpDropReason.REPEATED && serverContext.logLimiter().admits()) {
+    if (dropReason != UdpDropReason.REPEATED) {
       LOG.warn(
           "event=datagram_dropped from={} why={} reason=\"{}\" dropped a UDP datagram"
               + " without a reply; many of these suggest a scan or forged source addresses",
-          NetUtil.toSocketAddressString(from),
+          RequestorAddress.direct(from),
           dropReason,
           reason);
     }

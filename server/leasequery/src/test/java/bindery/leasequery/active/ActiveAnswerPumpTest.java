@@ -21,7 +21,6 @@ import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
 import bindery.log.v1.Exchange;
 import bindery.model.DhcpTime;
-import bindery.model.LineLimit;
 import bindery.query.Answer;
 import bindery.query.AnswerFactory;
 import bindery.query.QueryScope;
@@ -75,9 +74,8 @@ final class ActiveAnswerPumpTest {
   private static final String REASON = "the test has ended the answer";
 
   private final LeasequeryStats stats = new LeasequeryStats();
-  private final LineLimit logLimiter = new LineLimit(1, HOUR, () -> 0);
   private final ScanExecutor scans =
-      new ScanExecutor(1, SCAN_QUEUE_CAPACITY, Answer.PAGE_BYTES_MIN, logLimiter);
+      new ScanExecutor(1, SCAN_QUEUE_CAPACITY, Answer.PAGE_BYTES_MIN);
   private final CompletableFuture<ReadPoint> admission = new CompletableFuture<>();
   private final List<String> pages = new ArrayList<>();
   private final Queue<ChannelPromise> writes = new ArrayDeque<>();
@@ -155,7 +153,6 @@ final class ActiveAnswerPumpTest {
             scans,
             stats,
             new AdmissionControl(List.of(), limits, stats, () -> 0),
-            logLimiter,
             () -> 0,
             LocalUsers.ALL);
     channel.freezeTime();

@@ -14,7 +14,6 @@ import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
-import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadGate;
@@ -42,9 +41,8 @@ final class ConnectionHandlerTest {
   private static final int WRITABILITY = 1;
 
   private final LeasequeryStats stats = new LeasequeryStats();
-  private final LineLimit logLimiter = new LineLimit(5, Duration.ofSeconds(1), System::nanoTime);
   private final ScanExecutor scanExecutor =
-      new ScanExecutor(1, 10, LeasequeryLimits.PAGE_BYTES_MIN, logLimiter);
+      new ScanExecutor(1, 10, LeasequeryLimits.PAGE_BYTES_MIN);
   private QueryStoreFixture store;
   private ServerContext serverContext;
 
@@ -81,7 +79,6 @@ final class ConnectionHandlerTest {
             scanExecutor,
             stats,
             new AdmissionControl(List.of(), limits, stats, System::nanoTime),
-            logLimiter,
             System::nanoTime,
             LocalUsers.ALL);
   }

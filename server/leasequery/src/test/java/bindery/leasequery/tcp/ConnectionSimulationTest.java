@@ -16,7 +16,6 @@ import bindery.leasequery.stats.LeasequeryStats;
 import bindery.leasequery.stats.QueryOutcome;
 import bindery.leasequery.stats.RequestorAddress;
 import bindery.leasequery.stats.Transport;
-import bindery.model.LineLimit;
 import bindery.query.AnswerFactory;
 import bindery.query.QueryStoreFixture;
 import bindery.query.ReadGate;
@@ -69,8 +68,7 @@ final class ConnectionSimulationTest {
   private record Peer(SimulatedSocket socket, ConnectionHandler handler) {}
 
   private final LeasequeryStats stats = new LeasequeryStats();
-  private final LineLimit logLimiter = new LineLimit(1, Duration.ofHours(1), () -> 0);
-  private final ScanExecutor scans = new ScanExecutor(1, 1_000, LIMITS.pageBytes(), logLimiter);
+  private final ScanExecutor scans = new ScanExecutor(1, 1_000, LIMITS.pageBytes());
   private final List<Peer> peers = new ArrayList<>();
   private final QueryStoreFixture store;
   private final ServerContext server;
@@ -110,7 +108,6 @@ final class ConnectionSimulationTest {
             scans,
             stats,
             admission,
-            logLimiter,
             () -> nanos,
             LocalUsers.ALL);
     runScans();

@@ -1,11 +1,9 @@
 package bindery.routes.kernel;
 
 import bindery.model.Ipv6Prefix;
-import bindery.model.LineLimit;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -37,7 +35,6 @@ public final class IpRoutes implements KernelRoutes {
       Set.of("No such process", "FIB table does not exist.", "No such file or directory");
   private static final String FORBIDDEN = "Operation not permitted";
 
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
   private final IpCommand ip;
   private final int protocol;
   private final Supplier<InterfaceSnapshot> interfaces;
@@ -72,13 +69,11 @@ public final class IpRoutes implements KernelRoutes {
   }
 
   private void logSkipped(String reason) {
-    if (warningLimit.admits()) {
-      LOG.warn(
-          "event=route_unreadable skipping a kernel route that cannot be parsed: {};"
-              + " please report this as a bug, with the output of ip -V and ip -j -6 route"
-              + " show table all",
-          reason);
-    }
+    LOG.warn(
+        "event=route_unreadable skipping a kernel route that cannot be parsed: {};"
+            + " please report this as a bug, with the output of ip -V and ip -j -6 route"
+            + " show table all",
+        reason);
   }
 
   @Override

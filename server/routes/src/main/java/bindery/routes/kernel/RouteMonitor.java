@@ -2,7 +2,6 @@ package bindery.routes.kernel;
 
 import bindery.base.BackgroundRunner;
 import bindery.model.Ipv6Address;
-import bindery.model.LineLimit;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -63,7 +62,6 @@ public final class RouteMonitor implements AutoCloseable {
   private final IpCommand ip;
   private final Listener listener;
   private final BackgroundRunner runner = new BackgroundRunner("route-monitor");
-  private final LineLimit warningLimit = new LineLimit(1, Duration.ofHours(1), System::nanoTime);
 
   @GuardedBy("this") private @Nullable Process process;
 
@@ -95,7 +93,7 @@ public final class RouteMonitor implements AutoCloseable {
     }
     // Ctrl-C ends the child process before the service closes this monitor.
     Thread.sleep(PAUSE_MILLIS);
-    if (!runner.isClosed() && warningLimit.admits()) {
+    if (!runner.isClosed()) {
       LOG.warn(
           "event=route_monitor_failed ip monitor has stopped, so lost routes return later;"
               + " restarting it in 10 s. Its last output: {}",

@@ -40,7 +40,6 @@ public final class RatisMetadataRepair implements PeriodicTask {
   private final DiskReserve reserve;
   private volatile @Nullable RaftStorage storage;
   private volatile @Nullable LogEntryProto configuration;
-  private volatile boolean loggedFailure;
 
   RatisMetadataRepair(Path logDirectory, DiskReserve reserve) {
     this.logDirectory = logDirectory;
@@ -176,16 +175,14 @@ public final class RatisMetadataRepair implements PeriodicTask {
               + " probably because the disk was full; nothing was lost",
           file);
     } catch (IOException e) {
-      if (!loggedFailure) {
-        LOG.warn(
-            "event=emptied_file_left the Raft metadata file {} (this node's vote or member"
-                + " list) is empty and cannot be rewritten; free disk space before the node"
-                + " stops, or it may not start again and must then be replaced: {}",
-            file,
-            e.toString(),
-            e);
-      }
-      loggedFailure = true; // the next run retries
+      // The next run retries.
+      LOG.warn(
+          "event=emptied_file_left the Raft metadata file {} (this node's vote or member"
+              + " list) is empty and cannot be rewritten; free disk space before the node"
+              + " stops, or it may not start again and must then be replaced: {}",
+          file,
+          e.toString(),
+          e);
     }
   }
 

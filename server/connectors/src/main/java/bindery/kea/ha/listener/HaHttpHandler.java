@@ -4,7 +4,6 @@ import bindery.base.NetworkErrors;
 import bindery.http.PageResponse;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.syntax.JsonText;
-import bindery.model.LineLimit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -46,7 +45,6 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
 
   private final HaCommandHandler commands;
   private final Function<String, Optional<PageResponse>> pages;
-  private final LineLimit refusalLogLimit;
   private final GapTracker gaps;
 
   // Accessed only on the event loop.
@@ -57,17 +55,12 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
    * Creates a handler.
    *
    * @param pages finds a read-only page by its path
-   * @param refusalLogLimit limits log lines about refused requests, across all connections
    * @param gaps notified when an unreadable request may have carried an update
    */
   public HaHttpHandler(
-      HaCommandHandler commands,
-      Function<String, Optional<PageResponse>> pages,
-      LineLimit refusalLogLimit,
-      GapTracker gaps) {
+      HaCommandHandler commands, Function<String, Optional<PageResponse>> pages, GapTracker gaps) {
     this.commands = commands;
     this.pages = pages;
-    this.refusalLogLimit = refusalLogLimit;
     this.gaps = gaps;
   }
 
@@ -162,13 +155,10 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
 
   private CompletableFuture<String> refuse(String text) {
     gaps.open("cannot process a request from Kea: " + text);
-    if (refusalLogLimit.admits()) {
-      LOG.warn(
-          "event=kea_request_refused {}; refused this request to the listener for Kea;"
-              + " if Kea sent it, the next reconciliation recovers its lease updates{}",
-          text,
-          refusalLogLimit.countedOnly());
-    }
+    LOG.warn(
+        "event=kea_request_refused {}; refused this request to the listener for Kea;"
+            + " if Kea sent it, the next reconciliation recovers its lease updates",
+        text);
     return CompletableFuture.failedFuture(new IllegalArgumentException(text));
   }
 
@@ -209,15 +199,12 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     Throwable nested = cause.getCause();
     if (cause instanceof SSLException || nested instanceof SSLException) {
-      if (refusalLogLimit.admits()) {
-        LOG.warn(
-            "event=kea_tls_refused TLS failed on the connection from {}: {}; closing it;"
-                + " if this is Kea, its lease updates do not arrive: check the certificates on"
-                + " both sides{}",
-            context.channel().remoteAddress(),
-            NetworkErrors.describe(cause),
-            refusalLogLimit.countedOnly());
-      }
+      LOG.warn(
+          "event=kea_tls_refused TLS failed on the connection from {}: {}; closing it;"
+              + " if this is Kea, its lease updates do not arrive: check the certificates on"
+              + " both sides",
+          context.channel().remoteAddress(),
+          NetworkErrors.describe(cause));
     } else {
       LOG.debug(
           "event=kea_connection_failed {}; closing this connection to the listener for Kea",

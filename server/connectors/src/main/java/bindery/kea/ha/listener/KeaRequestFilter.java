@@ -2,7 +2,6 @@ package bindery.kea.ha.listener;
 
 import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.state.GapTracker;
-import bindery.model.LineLimit;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;
@@ -38,7 +37,6 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
 
   private final KeaRequestValidator validator;
   private final Optional<byte[]> authorization;
-  private final LineLimit refusalLogLimit;
   private final GapTracker gaps;
 
   // Accessed only on the event loop.
@@ -49,17 +47,12 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
    * Creates a filter.
    *
    * @param credentials the required credentials; empty for none
-   * @param refusalLogLimit limits log lines about refused requests, across all connections
    * @param gaps notified when authentication fails, since an update may be lost
    */
   public KeaRequestFilter(
-      KeaRequestValidator validator,
-      Optional<BasicAuthCredentials> credentials,
-      LineLimit refusalLogLimit,
-      GapTracker gaps) {
+      KeaRequestValidator validator, Optional<BasicAuthCredentials> credentials, GapTracker gaps) {
     this.validator = validator;
     authorization = credentials.map(required -> required.header().getBytes(StandardCharsets.UTF_8));
-    this.refusalLogLimit = refusalLogLimit;
     this.gaps = gaps;
   }
 
@@ -99,14 +92,11 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
   // Opens no gap, because Kea never sends such a request. Otherwise a web page could trigger
   // endless reconciliations.
   private void refuse(ChannelHandlerContext context, KeaRequestValidator.Violation violation) {
-    if (refusalLogLimit.admits()) {
-      LOG.warn(
-          "event=kea_request_refused {} sent a request with {}; refused it, because Kea"
-              + " never sends such a request; find the sender, which may be a web page{}",
-          context.channel().remoteAddress(),
-          violation.message(),
-          refusalLogLimit.countedOnly());
-    }
+    LOG.warn(
+        "event=kea_request_refused {} sent a request with {}; refused it, because Kea"
+            + " never sends such a request; find the sender, which may be a web page",
+        context.channel().remoteAddress(),
+        violation.message());
     sendAndClose(context, errorResponse(violation.status(), violation.message()));
   }
 
@@ -114,14 +104,11 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
     gaps.open(
         "refused a request with a missing or wrong user name or password; if Kea sent it, correct"
             + " basic-auth-user and basic-auth-password in Kea's configuration");
-    if (refusalLogLimit.admits()) {
-      LOG.warn(
-          "event=kea_unauthorized {} sent a request with a missing or wrong user name"
-              + " or password; refused it; if this is Kea, its lease updates do not arrive:"
-              + " correct basic-auth-user and basic-auth-password in Kea's configuration{}",
-          context.channel().remoteAddress(),
-          refusalLogLimit.countedOnly());
-    }
+    LOG.warn(
+        "event=kea_unauthorized {} sent a request with a missing or wrong user name"
+            + " or password; refused it; if this is Kea, its lease updates do not arrive:"
+            + " correct basic-auth-user and basic-auth-password in Kea's configuration",
+        context.channel().remoteAddress());
     FullHttpResponse response = errorResponse(HttpResponseStatus.UNAUTHORIZED, "Unauthorized");
     response.headers().set(HttpHeaderNames.WWW_AUTHENTICATE, "Basic realm=\"bindery\"");
     sendAndClose(context, response);

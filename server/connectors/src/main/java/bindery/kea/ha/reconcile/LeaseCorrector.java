@@ -12,7 +12,6 @@ import bindery.kea.ha.state.HaContext;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.model.LeaseKey;
-import bindery.model.LineLimit;
 import bindery.v1.Conflict;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
@@ -52,7 +51,6 @@ public final class LeaseCorrector {
   private final ClusterFeed feed;
   private final UnsyncedServerTracker unsyncedServers;
   private final HaOptions options;
-  private final LineLimit logLimit;
   private long pausedUntilNanos;
 
   public LeaseCorrector(
@@ -66,7 +64,6 @@ public final class LeaseCorrector {
     this.feed = feed;
     this.unsyncedServers = unsyncedServers;
     this.options = options;
-    logLimit = new LineLimit(20, Duration.ofMinutes(1), context.scheduler()::nanoTime);
     pausedUntilNanos = context.scheduler().nanoTime();
   }
 
@@ -233,14 +230,11 @@ public final class LeaseCorrector {
         || !lease.relays().areChangedByVariables()) {
       return grant;
     }
-    if (logLimit.admits()) {
-      LOG.warn(
-          "event=kea_variable_ignored {}: the binding variables differ from Kea's relay data and"
-              + " may be outdated; the lease keeps its stored line; check that all Kea servers of"
-              + " this source have the same binding variables{}",
-          lease.key(),
-          logLimit.countedOnly());
-    }
+    LOG.warn(
+        "event=kea_variable_ignored {}: the binding variables differ from Kea's relay data and"
+            + " may be outdated; the lease keeps its stored line; check that all Kea servers of"
+            + " this source have the same binding variables",
+        lease.key());
     return grant.toBuilder().clearRelays().setRelaysUnknown(true).build();
   }
 
@@ -274,24 +268,20 @@ public final class LeaseCorrector {
         result -> {
           result.conflicts().forEach(queue::add);
           for (String reason : result.rejects().values()) {
-            if (logLimit.admits()) {
-              LOG.warn(
-                  "event=kea_lease_refused {}: {}; the cluster keeps another version of this lease;"
-                      + " check the lease in Kea{}",
-                  entry.key(),
-                  reason,
-                  logLimit.countedOnly());
-            }
+            LOG.warn(
+                "event=kea_lease_refused {}: {}; the cluster keeps another version of this lease;"
+                    + " check the lease in Kea",
+                entry.key(),
+                reason);
           }
           if (result.isAllNew() && state.getCltt() > entry.conflict().getCltt()) {
             entry.onNewerGrant().run();
           }
-          if (isRollback && result.isAllNew() && logLimit.admits()) {
+          if (isRollback && result.isAllNew()) {
             LOG.info(
                 "event=kea_lease_back {}: Kea has an older lease than the one it last reported;"
-                    + " the cluster now has that lease too{}",
-                entry.key(),
-                logLimit.countedOnly());
+                    + " the cluster now has that lease too",
+                entry.key());
           }
         });
   }

@@ -10,9 +10,7 @@ import bindery.kea.ha.server.LeaseBatchReader;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
-import bindery.model.LineLimit;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -44,7 +42,6 @@ public final class LostGrantDetector {
   private final KeaServerMonitor monitor;
   private final ClusterFeed feed;
   private final int pageLeases;
-  private final LineLimit logLimit;
   private final long startNanos;
   private long checkedStart;
   // These grants are evidence. They stay in the file until the cluster has the hold.
@@ -62,7 +59,6 @@ public final class LostGrantDetector {
     this.feed = feed;
     this.pageLeases = pageLeases;
     startNanos = context.scheduler().nanoTime();
-    logLimit = new LineLimit(1, Duration.ofHours(1), context.scheduler()::nanoTime);
   }
 
   /** Checks Kea after a poll, before anything else acts on its state. May block. */
@@ -92,12 +88,10 @@ public final class LostGrantDetector {
         grants.forgetUntil(now - UNSYNCED_SECONDS_MAX);
       }
     } catch (IOException e) {
-      if (logLimit.admits()) {
-        LOG.warn(
-            "event=kea_grants_unreadable cannot ask Kea for its last grants before its restart: {};"
-                + " until a retry succeeds, the feeder does not notice if Kea has lost them",
-            e.getMessage());
-      }
+      LOG.warn(
+          "event=kea_grants_unreadable cannot ask Kea for its last grants before its restart: {};"
+              + " until a retry succeeds, the feeder does not notice if Kea has lost them",
+          e.getMessage());
     }
   }
 

@@ -6,7 +6,6 @@ import bindery.base.Scheduler;
 import bindery.http.HostHeaderCheck;
 import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
-import bindery.model.LineLimit;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
@@ -18,7 +17,6 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -40,7 +38,6 @@ final class KeaRequestFilterTest {
             new KeaRequestFilter(
                 new KeaRequestValidator(HostHeaderCheck.forListener(listener)),
                 Optional.empty(),
-                new LineLimit(1, Duration.ofMinutes(1), System::nanoTime),
                 new GapTracker(
                     directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system())));
     HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
