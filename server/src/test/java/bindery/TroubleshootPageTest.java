@@ -2,9 +2,8 @@ package bindery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.admin.health.HealthCheck;
-import bindery.admin.health.HealthCheck.CheckType;
-import bindery.admin.health.SourceWarning;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Alert;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
@@ -12,10 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -47,8 +43,21 @@ final class TroubleshootPageTest {
   }
 
   @Test
-  void problems_each_haveExactlyOneEntry() throws IOException {
-    assertThat(documented("Problem")).containsExactlyInAnyOrderElementsOf(problemNames());
+  void problems_each_haveExactlyOneEntryWithTheirAlert() throws Exception {
+    List<ProblemType> problems = ProblemTypeTest.problemsOfNodesAndSources();
+
+    assertThat(documented("Problem"))
+        .containsExactlyInAnyOrderElementsOf(
+            problems.stream().map(ProblemType::name).distinct().toList());
+    for (ProblemType problem : problems) {
+      Entry entry = entriesOf("Problem", problem.name()).get(0);
+      if (!problem.alert().equals(Alert.NONE)) {
+        assertThat(entry.names("Alert")).as(entry.title()).contains(problem.alert().name());
+      }
+      assertThat(findAll("(?:^See|; see) docs/(troubleshoot.md#[\\w-]+)", problem.remedy()))
+          .as("the link in the remedy of %s", problem.name())
+          .isSubsetOf(entry.link());
+    }
   }
 
   @Test
@@ -58,15 +67,6 @@ final class TroubleshootPageTest {
       for (String problem : entry.names("Problem")) {
         assertThat(reference).contains("| [`" + problem + "`](../" + entry.link() + ") |");
       }
-    }
-  }
-
-  @Test
-  void healthChecks_each_referToTheirEntry() throws IOException {
-    for (CheckType type : CheckType.values()) {
-      String problem = type == CheckType.REQUESTORS ? "query-failed" : type.label();
-      assertThat(HealthCheck.warning(type, "cause").problems().get(0).getRemedy())
-          .isEqualTo("See docs/" + entriesOf("Problem", problem).get(0).link());
     }
   }
 
@@ -127,21 +127,6 @@ final class TroubleshootPageTest {
             comment.get(0),
             delay.equals("0s") ? "none" : delay,
             remedy);
-  }
-
-  private static Set<String> problemNames() throws IOException {
-    Set<String> names = new TreeSet<>();
-    Stream.of(SourceWarning.Kind.values()).forEach(kind -> names.add(kind.label()));
-    Stream.of(CheckType.values())
-        .filter(type -> type != CheckType.REQUESTORS) // its problems have their own names
-        .forEach(type -> names.add(type.label()));
-    for (Path file : Checkout.javaSources("main")) {
-      String source = Files.readString(file);
-      if (source.contains("import bindery.v1.Problem;")) {
-        names.addAll(findAll("\\b(?:setName|problem)\\(\\s*\"([a-z-]+)\"", source));
-      }
-    }
-    return names;
   }
 
   private static List<JsonNode> rules() throws IOException {

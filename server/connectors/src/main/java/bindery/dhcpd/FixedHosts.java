@@ -1,8 +1,9 @@
 package bindery.dhcpd;
 
 import bindery.base.DurableFiles;
-import bindery.base.NodeApi;
 import bindery.base.Plural;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Impact;
 import bindery.dhcpd.DhcpdConfig.Host;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LineRange;
@@ -58,6 +59,8 @@ public final class FixedHosts {
       Set.of(Path.of("/var/lib/dhcp/dhcpd6.leases"), Path.of("/var/lib/dhcpd/dhcpd6.leases"));
   private static final long CLT_LEAD_SECONDS_MAX = 2;
   private static final int NOTE_CHARS_MAX = 900;
+  private static final ProblemType FIXED_HOSTS =
+      ProblemType.ofFeederCheck("fixed-hosts", Impact.NOTE, ProblemType.OWN_TEXT, /* remedy= */ "");
   private static final String NO_ADDRESS = "-";
 
   private final Optional<Path> configFile;
@@ -219,10 +222,7 @@ public final class FixedHosts {
   }
 
   private static Finding toFinding(String note) {
-    return Finding.newBuilder()
-        .setName(NodeApi.NOTE_PREFIX + "fixed-hosts")
-        .setMessage(FindingSender.toMessageText(note, NOTE_CHARS_MAX))
-        .build();
+    return FindingSender.toFinding(FIXED_HOSTS, FindingSender.toMessageText(note, NOTE_CHARS_MAX));
   }
 
   /**

@@ -3,11 +3,15 @@ package bindery.feeder;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.apiclient.SourceClient;
+import bindery.base.NodeApi;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Impact;
 import bindery.base.VisibleText;
 import bindery.v1.Finding;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Keeps the cluster's copy of a feeder's findings current. The nodes show each as the source
@@ -38,6 +42,17 @@ public final class FindingSender {
     this.feeder = feeder;
     this.nanoClock = nanoClock;
     dueNanos = nanoClock.getAsLong();
+  }
+
+  /** Creates the finding for a failed check. The values replace the placeholders in its text. */
+  public static Finding toFinding(ProblemType check, Object... values) {
+    String text = MessageFormatter.basicArrayFormat(check.text(), values);
+    return Finding.newBuilder()
+        .setName((check.impact() == Impact.NOTE ? NodeApi.NOTE_PREFIX : "") + check.name())
+        .setMessage(check.remedy().isEmpty() ? text : text + ". " + check.remedy())
+        .setHidesLeases(check.impact().hidesLeases())
+        .setMissesUpdates(check.impact() == Impact.UPDATES)
+        .build();
   }
 
   /** Escapes and shortens text from a server's files, so that a node accepts it in a finding. */

@@ -165,15 +165,14 @@ final class NodeHealth implements Readiness {
 
   private Stream<HealthCheck> storeCheck() {
     return Optional.ofNullable(scrubber).flatMap(StoreScrubber::problem).stream()
-        .map(text -> HealthCheck.routesAtRisk(CheckType.STORE, text));
+        .map(text -> HealthCheck.warning(CheckType.STORE, text));
   }
 
   private Stream<HealthCheck> configCheck() {
-    // It can cost routes, because a router that the edit adds is still refused.
     Optional<HealthCheck> file =
         Optional.ofNullable(configReloader)
             .flatMap(ConfigReloader::problem)
-            .map(text -> HealthCheck.routesAtRisk(CheckType.CONFIG, text));
+            .map(text -> HealthCheck.warning(CheckType.CONFIG, text));
     List<Problem> members =
         Optional.ofNullable(host).map(HostChecks::memberProblems).orElse(List.of());
     if (members.isEmpty()) {

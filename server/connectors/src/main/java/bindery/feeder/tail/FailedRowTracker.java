@@ -1,6 +1,8 @@
 package bindery.feeder.tail;
 
 import bindery.base.Backoff;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Impact;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FindingSender;
 import bindery.v1.Finding;
@@ -29,6 +31,14 @@ final class FailedRowTracker {
   static final Duration RESYNC_DELAY_MAX = Duration.ofHours(1);
 
   private static final int PROBLEM_CHARS_MAX = 400;
+  private static final ProblemType UNREADABLE_ROW =
+      ProblemType.ofFeederCheck(
+          "unreadable-row",
+          Impact.LEASES,
+          "{}. The lease in this row may be missing from answers. Meanwhile, a resync removes no"
+              + " lease, and the source's history is unknown",
+          "Let the DHCP server rewrite its lease file (docs/troubleshoot.md#a-row-cannot-be-fed)."
+              + " If the row stays, correct or delete its lease in the server, and reload the feeder");
 
   private final LongSupplier nanoClock;
 
@@ -115,18 +125,8 @@ final class FailedRowTracker {
     if (shownFailure.isEmpty()) {
       return List.of();
     }
-    String message =
-        FindingSender.toMessageText(shownFailure, PROBLEM_CHARS_MAX)
-            + ". The lease in this row may be missing from answers. Meanwhile, a resync removes no"
-            + " lease, and the source's history is unknown. Let the DHCP server rewrite its"
-            + " lease file (docs/troubleshoot.md#a-row-cannot-be-fed). If the row stays, correct or delete its lease in the"
-            + " server, and reload the feeder";
-    return List.of(
-        Finding.newBuilder()
-            .setName("unreadable-row")
-            .setMessage(message)
-            .setHidesLeases(true)
-            .build());
+    String shown = FindingSender.toMessageText(shownFailure, PROBLEM_CHARS_MAX);
+    return List.of(FindingSender.toFinding(UNREADABLE_ROW, shown));
   }
 
   synchronized boolean isResyncDue() {

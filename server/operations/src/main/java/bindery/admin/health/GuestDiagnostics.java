@@ -48,7 +48,6 @@ final class GuestDiagnostics {
             SourceWarning.Kind.DUPLICATE_FEEDER,
             List.of(source.getName()),
             owner.getName(),
-            "has more than one feeder named " + owner.getName(),
             running
                     .map(each -> "the one at " + FeederActivity.locate(each) + " is feeding")
                     .orElse("the one that was feeding is not connected")
@@ -58,7 +57,8 @@ final class GuestDiagnostics {
                             ", and the one at " + FeederActivity.locate(each) + describeWait(each))
                     .distinct()
                     .limit(EXAMPLES_MAX)
-                    .collect(Collectors.joining()));
+                    .collect(Collectors.joining()),
+            owner.getName());
     for (FeederConnection waiter : waiting) {
       if (!waiter.getGuestName().isEmpty()) {
         warning = warning.withRemovalOfGuest(waiter.getGuestName());
@@ -115,7 +115,7 @@ final class GuestDiagnostics {
     SourceWarning warning =
         stoppedGuest(
             feeder,
-            "gets no updates from its guest " + feeder.getName(),
+            "its guest " + feeder.getName(),
             "the guest's DHCP server has served clients of the source. If it still does, their"
                 + " leases are missing"
                 + activity.describeHosts(source, Stream.of(feeder)));
@@ -144,7 +144,7 @@ final class GuestDiagnostics {
     String address = former.getGuest().getFormerAddress();
     return stoppedGuest(
         former,
-        "gets no updates from the former host of its feeder " + former.getGuest().getOwner(),
+        "the former host of its feeder " + former.getGuest().getOwner(),
         "another host took the name at %s, and has granted no lease on %s since. If the DHCP server %s still serves clients, their leases are missing"
             .formatted(
                 Instant.ofEpochSecond(former.getGuest().getSince()),
@@ -152,13 +152,13 @@ final class GuestDiagnostics {
                 address.isEmpty() ? "of the former host" : "at " + address));
   }
 
-  private SourceWarning stoppedGuest(Feeder guest, String problem, String evidence) {
+  private SourceWarning stoppedGuest(Feeder guest, String sender, String evidence) {
     return SourceWarning.of(
         SourceWarning.Kind.STOPPED_GUEST,
         List.of(source.getName()),
         guest.getName(),
-        problem,
-        evidence);
+        evidence,
+        sender);
   }
 
   private String describeLinks(List<Integer> ids) {

@@ -2,11 +2,15 @@ package bindery.admin.health;
 
 import bindery.base.NodeApi;
 import bindery.base.Plural;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Alert;
+import bindery.base.ProblemType.Impact;
 import bindery.v1.CheckStatus;
 import bindery.v1.Problem;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Holds the result of one health check of a node. The problems of all checks are the node's list of
@@ -18,52 +22,78 @@ import java.util.stream.Collectors;
 public record HealthCheck(CheckType type, Verdict verdict, String text, List<Problem> problems) {
   private static final int PROBLEMS_IN_TEXT_MAX = 3;
 
-  /** Declares each check. Only the first four can make a node unready. */
+  /**
+   * Declares each check, and its problem of the same name. Only the first four can make a node
+   * unready.
+   */
   public enum CheckType {
     /** The node has started and is not stopping. */
-    START("start", "a-node-is-not-ready"),
+    START("start", Impact.ROUTES, Alert.of("BinderyNotReady"), "a-node-is-not-ready"),
     /** The cluster has a leader. */
-    QUORUM("quorum", "the-cluster-has-no-leader"),
+    QUORUM("quorum", Impact.ROUTES, Alert.of("BinderyNoLeader"), "the-cluster-has-no-leader"),
     /** A majority has recently answered this node's read barriers. */
-    READ_BARRIER("read-barrier", "a-node-is-not-ready"),
+    READ_BARRIER("read-barrier", Impact.ROUTES, Alert.of("BinderyNotReady"), "a-node-is-not-ready"),
     /** The node has applied the committed entries. */
-    APPLY_LAG("apply-lag", "a-node-is-behind"),
+    APPLY_LAG(
+        "apply-lag",
+        Impact.ROUTES,
+        Alert.of("BinderyApplyLag", "BinderyNotReady", "BinderyDiskFault", "BinderyWriteStopped"),
+        "a-node-is-behind"),
     /** The disk has free space and accepts writes. */
-    DISK("disk", "a-disk-is-slow-failing-or-full"),
+    DISK("disk", Impact.NOTHING, Alert.of("BinderyDiskFault"), "a-disk-is-slow-failing-or-full"),
     /** The store is damaged or differs from another member's. Omitted otherwise. */
-    STORE("store", "a-store-is-damaged"),
+    STORE("store", Impact.ROUTES, Alert.of("BinderyStoreDamaged"), "a-store-is-damaged"),
     /** The sources are feeding correctly. */
-    FEED("feed", "the-cluster-has-no-leader"),
+    FEED("feed", Impact.NOTHING, Alert.of("BinderyNoLeader"), "the-cluster-has-no-leader"),
     /** No source has finished its first resync. Never warns. Omitted otherwise. */
-    NEVER_FED(NodeApi.NEVER_FED_CHECK, "no-source-has-been-fed"),
+    NEVER_FED(NodeApi.NEVER_FED_CHECK, Impact.NOTE, Alert.NONE, "no-source-has-been-fed"),
     /** The feeders' notes about their DHCPv6 servers. Never warns, and is omitted without one. */
-    SERVER_NOTE("server-note", "a-feeder-has-a-note"),
+    SERVER_NOTE("server-note", Impact.NOTE, Alert.NONE, "a-feeder-has-a-note"),
     /** The node supports a higher level than the cluster has. Never warns. Omitted otherwise. */
-    UPGRADE("upgrade", "an-upgrade-is-not-finalized"),
+    UPGRADE("upgrade", Impact.NOTE, Alert.NONE, "an-upgrade-is-not-finalized"),
     /** The clock agrees with the other members' clocks. */
-    CLOCK("clock", "a-clock-is-wrong"),
+    CLOCK("clock", Impact.NOTHING, Alert.of("BinderyClockOff"), "a-clock-is-wrong"),
     /**
      * The certificate and CA do not expire soon, and their files are usable. Omitted without TLS.
      */
-    TLS("tls", "a-certificate-expires-soon"),
-    /** The node could not restart with its configuration file. Omitted otherwise. */
-    CONFIG("config", "the-configuration-file-is-invalid"),
+    TLS(
+        "tls",
+        Impact.NOTHING,
+        Alert.of("BinderyCertificateEnds", "BinderyCertificateEndsSoon"),
+        "a-certificate-expires-soon"),
+    /**
+     * The node could not restart with its configuration file, so it still refuses a router that the
+     * edit adds. Omitted otherwise.
+     */
+    CONFIG(
+        "config",
+        Impact.ROUTES,
+        Alert.of("BinderyConfigRefused"),
+        "the-configuration-file-is-invalid"),
     /** The node has recently dropped log lines. Omitted otherwise. */
-    LOG("log", "log-lines-are-dropped"),
-    /** Every node admits the listed requestors, and their queries succeed. */
-    REQUESTORS("requestors", "a-routers-query-fails");
+    LOG("log", Impact.NOTHING, Alert.of("BinderyLogLinesDropped"), "log-lines-are-dropped"),
+    /**
+     * Every node admits the listed requestors, and their queries succeed. Its problems have their
+     * own names.
+     */
+    REQUESTORS(
+        "requestors", Impact.ROUTES, Alert.of("BinderyRequestorFailing"), "a-routers-query-fails");
 
-    private final String label;
-    private final String manualSection;
+    private final ProblemType problem;
 
-    CheckType(String label, String manualSection) {
-      this.label = label;
-      this.manualSection = manualSection;
+    // The text of each occurrence has the first step, so the remedy refers to the runbook.
+    CheckType(String name, Impact impact, Alert alert, String manualSection) {
+      String remedy = "See docs/troubleshoot.md#" + manualSection;
+      problem = new ProblemType(name, impact, alert, ProblemType.OWN_TEXT, remedy);
+    }
+
+    Problem problem(String text) {
+      return HealthCheck.problem(problem, text);
     }
 
     /** Returns the name used in pages, metrics and command output. */
     public String label() {
-      return label;
+      return problem.name();
     }
   }
 
@@ -96,12 +126,12 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
 
   /** Creates a passed check with one problem that is only for information. */
   static HealthCheck note(CheckType type, String text) {
-    return ofOneProblem(type, Verdict.OK, text, /* canCostRoutes= */ false);
+    return new HealthCheck(type, Verdict.OK, text, List.of(type.problem(text)));
   }
 
-  /** Creates a warning about one problem that does not affect answers. */
+  /** Creates a warning about the problem that has the name of the check. */
   public static HealthCheck warning(CheckType type, String text) {
-    return ofOneProblem(type, Verdict.WARNING, text, /* canCostRoutes= */ false);
+    return new HealthCheck(type, Verdict.WARNING, text, List.of(type.problem(text)));
   }
 
   /** Creates a warning about these problems, of which there must be at least one. */
@@ -118,26 +148,18 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     return new HealthCheck(type, Verdict.WARNING, text, problems);
   }
 
-  /** Creates a warning about one problem that can cost routes. */
-  public static HealthCheck routesAtRisk(CheckType type, String text) {
-    return ofOneProblem(type, Verdict.WARNING, text, /* canCostRoutes= */ true);
-  }
-
   public static HealthCheck failed(CheckType type, String text) {
-    return ofOneProblem(type, Verdict.FAILED, text, /* canCostRoutes= */ true);
+    return new HealthCheck(type, Verdict.FAILED, text, List.of(type.problem(text)));
   }
 
-  // The text already has the first step, so the remedy refers to the runbook.
-  private static HealthCheck ofOneProblem(
-      CheckType type, Verdict verdict, String text, boolean canCostRoutes) {
-    Problem problem =
-        Problem.newBuilder()
-            .setName(type.label)
-            .setCause(text)
-            .setRemedy("See docs/troubleshoot.md#" + type.manualSection)
-            .setCanCostRoutes(canCostRoutes)
-            .build();
-    return new HealthCheck(type, verdict, text, List.of(problem));
+  /** Creates an occurrence of a problem. The values replace the placeholders in its text. */
+  static Problem problem(ProblemType type, Object... values) {
+    return Problem.newBuilder()
+        .setName(type.name())
+        .setCause(MessageFormatter.basicArrayFormat(type.text(), values))
+        .setRemedy(type.remedy())
+        .setCanCostRoutes(type.impact().canCostRoutes())
+        .build();
   }
 
   static String describe(Problem problem) {

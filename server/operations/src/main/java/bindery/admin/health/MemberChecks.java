@@ -1,6 +1,9 @@
 package bindery.admin.health;
 
 import bindery.base.Member;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Alert;
+import bindery.base.ProblemType.Impact;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.v1.Problem;
 import java.util.ArrayList;
@@ -18,6 +21,30 @@ import java.util.Optional;
  * @param stored the members of the Raft configuration
  */
 public record MemberChecks(List<Member> configured, List<MemberStatus> stored) {
+  // If these cost routes, a readiness check fails as well and says so.
+  private static final ProblemType MEMBER_DIRECTORY =
+      new ProblemType(
+          "member-directory",
+          Impact.NOTHING,
+          Alert.NONE,
+          "member {} has started with another data directory than its own, so this node ignores it",
+          "Stop that member, mount its disk, and start it again; see"
+              + " docs/troubleshoot.md#a-member-has-another-data-directory");
+  private static final ProblemType MEMBER_ADDRESS =
+      new ProblemType(
+          "member-address",
+          Impact.NOTHING,
+          Alert.NONE,
+          ProblemType.OWN_TEXT,
+          "See docs/troubleshoot.md#a-member-has-another-address");
+  private static final ProblemType RAFT_LOOPBACK =
+      new ProblemType(
+          "raft-loopback",
+          Impact.NOTHING,
+          Alert.NONE,
+          ProblemType.OWN_TEXT,
+          "See docs/troubleshoot.md#the-raft-port-is-on-loopback");
+
   /** Returns a warning for each member whose configured address is not the stored one. */
   public List<String> addressWarnings() {
     return stored.stream().flatMap(member -> addressWarning(member).stream()).toList();
@@ -50,44 +77,16 @@ public record MemberChecks(List<Member> configured, List<MemberStatus> stored) {
   public List<Problem> problems(
       List<String> refused, boolean isReached, Optional<String> loopbackWarning) {
     List<Problem> problems = new ArrayList<>();
-    for (String member : refused) {
-      problems.add(
-          problem(
-              "member-directory",
-              "member "
-                  + member
-                  + " has started with another data directory than its own, so this node ignores"
-                  + " it",
-              "Stop that member, mount its disk, and start it again; see"
-                  + " docs/troubleshoot.md#a-member-has-another-data-directory"));
-    }
+    refused.forEach(member -> problems.add(HealthCheck.problem(MEMBER_DIRECTORY, member)));
     for (MemberStatus member : stored) {
       if (member.self() ? !isReached : !ReplicaHealthChecks.isRecentlySeen(member)) {
         addressWarning(member)
-            .map(
-                cause ->
-                    problem(
-                        "member-address",
-                        cause,
-                        "See docs/troubleshoot.md#a-member-has-another-address"))
-            .ifPresent(problems::add);
+            .ifPresent(cause -> problems.add(HealthCheck.problem(MEMBER_ADDRESS, cause)));
       }
     }
     if (!isReached) {
-      loopbackWarning
-          .map(
-              cause ->
-                  problem(
-                      "raft-loopback",
-                      cause,
-                      "See docs/troubleshoot.md#the-raft-port-is-on-loopback"))
-          .ifPresent(problems::add);
+      loopbackWarning.ifPresent(cause -> problems.add(HealthCheck.problem(RAFT_LOOPBACK, cause)));
     }
     return problems;
-  }
-
-  // If these cost routes, a readiness check fails as well and says so.
-  private static Problem problem(String name, String cause, String remedy) {
-    return Problem.newBuilder().setName(name).setCause(cause).setRemedy(remedy).build();
   }
 }

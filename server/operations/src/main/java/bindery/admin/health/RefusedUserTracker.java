@@ -2,6 +2,9 @@ package bindery.admin.health;
 
 import bindery.base.LocalUsers.Port;
 import bindery.base.LocalUsers.Refusal;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Alert;
+import bindery.base.ProblemType.Impact;
 import bindery.v1.Problem;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
@@ -31,6 +34,14 @@ public final class RefusedUserTracker {
   private static final Duration PAUSE_MAX = Duration.ofMinutes(2);
   private static final int TRACKED_MAX = 100;
   private static final int PROBLEMS_MAX = 3;
+
+  private static final ProblemType LOCAL_USER_REFUSED =
+      new ProblemType(
+          "local-user-refused",
+          Impact.ROUTES,
+          Alert.of("BinderyRequestorFailing"),
+          "node {} has recently refused a request: {}",
+          /* remedy= */ "");
 
   private record Key(Port port, Optional<String> user, boolean canCostRoutes) {}
 
@@ -98,10 +109,8 @@ public final class RefusedUserTracker {
   private Problem toProblem(Key key, Series series, long now) {
     boolean isProgram = series.isPersistent() && now - series.lastNanos() <= PAUSE_MAX.toNanos();
     String remedy = series.last().remedy();
-    return Problem.newBuilder()
-        .setName("local-user-refused")
+    return HealthCheck.problem(LOCAL_USER_REFUSED, node, series.last().reason()).toBuilder()
         .setCanCostRoutes(key.canCostRoutes() && isProgram)
-        .setCause("node " + node + " has recently refused a request: " + series.last().reason())
         .setRemedy(Character.toUpperCase(remedy.charAt(0)) + remedy.substring(1))
         .build();
   }

@@ -1,6 +1,9 @@
 package bindery.admin.health;
 
 import bindery.admin.health.HealthCheck.CheckType;
+import bindery.base.ProblemType;
+import bindery.base.ProblemType.Alert;
+import bindery.base.ProblemType.Impact;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.RequestorListReport;
 import bindery.v1.Problem;
@@ -31,6 +34,35 @@ public final class RequestorDiagnostics {
   private static final Duration EDIT_TIME = Duration.ofMinutes(1);
   private static final Duration UNLISTED_AGE_MAX = Duration.ofMinutes(15);
   private static final int EXAMPLES_MAX = 3;
+
+  private static final ProblemType QUERY_FAILED =
+      new ProblemType(
+          "query-failed",
+          Impact.ROUTES,
+          Alert.of("BinderyRequestorFailing"),
+          "queries failed at node {}, and no node has answered their requestors since: {}",
+          "Correct the cause, then repeat the query on the router. bindery relay list shows the last query of each requestor");
+  private static final ProblemType REQUESTORS_DIFFER =
+      new ProblemType(
+          "requestors-differ",
+          Impact.ROUTES,
+          Alert.of("BinderyRequestorFailing", "BinderyConfigRefused"),
+          "node {} refuses requestors that other nodes admit: {}",
+          "Make leasequery.requestors the same on all nodes");
+  private static final ProblemType UNLISTED_REQUESTOR =
+      new ProblemType(
+          "unlisted-requestor",
+          Impact.NOTE,
+          Alert.of("BinderyUnknownRequestor"),
+          "node {} has recently refused addresses that it does not list: {}",
+          "If one is your router, add it to leasequery.requestors on all nodes");
+  private static final ProblemType NEW_RELAY_ID =
+      new ProblemType(
+          "new-relay-id",
+          Impact.NOTE,
+          Alert.NONE,
+          "queries by relay-ID found no leases at node {}: {}",
+          "If the router replaces another, make it query by link or by the old relay-ID, which bindery relay list shows. A router without customers needs no action. See docs/relays.md#replace-a-router");
 
   private final String node;
   private final Supplier<List<RequestorQuery>> lastQueries;
@@ -120,17 +152,7 @@ public final class RequestorDiagnostics {
                 .filter(query -> list.admits(query.getRequestor()))
                 .map(RequestorDiagnostics::describe));
     if (!failed.isEmpty()) {
-      report
-          .addRequestorProblemsBuilder()
-          .setName("query-failed")
-          .setCanCostRoutes(true)
-          .setCause(
-              "queries failed at node "
-                  + node
-                  + ", and no node has answered their requestors since: "
-                  + failed)
-          .setRemedy(
-              "Correct the cause, then repeat the query on the router. bindery relay list shows the last query of each requestor");
+      report.addRequestorProblems(HealthCheck.problem(QUERY_FAILED, node, failed));
     }
   }
 
@@ -156,18 +178,11 @@ public final class RequestorDiagnostics {
                 nowMillis - lackingSinceMillis.computeIfAbsent(prefix, unused -> nowMillis)
                     < EDIT_TIME.toMillis());
     if (!memberByPrefix.isEmpty()) {
-      report
-          .addRequestorProblemsBuilder()
-          .setName("requestors-differ")
-          .setCanCostRoutes(true)
-          .setCause(
-              "node "
-                  + node
-                  + " refuses requestors that other nodes admit: "
-                  + examples(
-                      memberByPrefix.entrySet().stream()
-                          .map(each -> each.getKey() + " (listed on " + each.getValue() + ")")))
-          .setRemedy("Make leasequery.requestors the same on all nodes");
+      String lacking =
+          examples(
+              memberByPrefix.entrySet().stream()
+                  .map(each -> each.getKey() + " (listed on " + each.getValue() + ")"));
+      report.addRequestorProblems(HealthCheck.problem(REQUESTORS_DIFFER, node, lacking));
     }
   }
 
@@ -177,12 +192,7 @@ public final class RequestorDiagnostics {
             unlistedSince.apply(nowMillis - UNLISTED_AGE_MAX.toMillis()).stream()
                 .filter(address -> !list.admits(address)));
     if (!refused.isEmpty()) {
-      report
-          .addRequestorProblemsBuilder()
-          .setName("unlisted-requestor")
-          .setCause(
-              "node " + node + " has recently refused addresses that it does not list: " + refused)
-          .setRemedy("If one is your router, add it to leasequery.requestors on all nodes");
+      report.addRequestorProblems(HealthCheck.problem(UNLISTED_REQUESTOR, node, refused));
     }
   }
 
@@ -194,12 +204,7 @@ public final class RequestorDiagnostics {
                 .filter(query -> list.admits(query.getRequestor()))
                 .map(query -> query.getRequestor() + " (" + query.getQuery() + ")"));
     if (!empty.isEmpty()) {
-      report
-          .addRequestorProblemsBuilder()
-          .setName("new-relay-id")
-          .setCause("queries by relay-ID found no leases at node " + node + ": " + empty)
-          .setRemedy(
-              "If the router replaces another, make it query by link or by the old relay-ID, which bindery relay list shows. A router without customers needs no action. See docs/relays.md#replace-a-router");
+      report.addRequestorProblems(HealthCheck.problem(NEW_RELAY_ID, node, empty));
     }
   }
 

@@ -42,12 +42,8 @@ public final class ServerNotes {
   // It lists no sources, because installed alert rules fire for every problem that has one.
   private static Problem toProblem(Source source, Feeder feeder, FeederFinding finding) {
     String check = finding.getName().substring(NodeApi.NOTE_PREFIX.length());
-    return Problem.newBuilder()
-        .setName(CheckType.SERVER_NOTE.label())
-        .setCause(
-            "source %s, check %s of feeder %s: %s"
-                .formatted(source.getName(), check, feeder.getName(), finding.getMessage()))
-        .setRemedy("See docs/troubleshoot.md#a-feeder-has-a-note")
-        .build();
+    return CheckType.SERVER_NOTE.problem(
+        "source %s, check %s of feeder %s: %s"
+            .formatted(source.getName(), check, feeder.getName(), finding.getMessage()));
   }
 }

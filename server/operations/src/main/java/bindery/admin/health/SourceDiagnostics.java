@@ -98,8 +98,8 @@ public final class SourceDiagnostics {
         .toList();
   }
 
-  private void add(SourceWarning.Kind kind, String source, String problem, String evidence) {
-    warnings.add(SourceWarning.of(kind, List.of(source), "", problem, evidence));
+  private void add(SourceWarning.Kind kind, String source, String evidence, Object... values) {
+    warnings.add(SourceWarning.of(kind, List.of(source), "", evidence, values));
   }
 
   private void checkHeldSweeps() {
@@ -111,11 +111,11 @@ public final class SourceDiagnostics {
                 SourceWarning.Kind.SWEEP_HELD,
                 List.of(sweep.getSource()),
                 "",
-                "has not reported %s of its %s since a resync"
-                    .formatted(sweep.getGoing(), Plural.of(sweep.getLive(), "live lease")),
                 "its DHCP server may have lost them, and the feeder's log names the cause. They are on"
                     + " hold, and relays still get them. The history of each is unknown from its last"
-                    + " renewal");
+                    + " renewal",
+                sweep.getGoing(),
+                Plural.of(sweep.getLive(), "live lease"));
         warnings.add(view.isWithinLimits(sweep) ? warning.withRemedyForSmallHold() : warning);
       }
     }
@@ -126,7 +126,6 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.DISCONNECTED,
           source.getName(),
-          "is disconnected",
           "none of its long-running feeders is connected to a node, so new leases are missing from"
               + " answers"
               + activity.describeHosts(source, Guests.excludeFrom(source).stream()));
@@ -137,7 +136,6 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.BEHIND,
           source.getName(),
-          "is behind",
           String.format(
               "its feeder is committing updates that are %ss old (expected at most %ss), so newer"
                   + " leases are missing from answers",
@@ -162,11 +160,11 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.DIFFERS,
           name,
-          "had %s that differed from its DHCP server at the last resync of feeder %s"
-              .formatted(Plural.of(leases.count(), "lease"), leases.feeder()),
           "the cluster keeps a newer version of leases such as "
               + leases.example()
-              + ", because another feeder or source also reports them");
+              + ", because another feeder or source also reports them",
+          Plural.of(leases.count(), "lease"),
+          leases.feeder());
     }
     if (!activity.isDisconnected(source)) {
       for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
@@ -175,7 +173,6 @@ public final class SourceDiagnostics {
                 SourceWarning.Kind.UNCONFIRMED,
                 List.of(name),
                 feeder.name(),
-                "has no recent confirmation from its feeder " + feeder.name(),
                 String.format(
                         "the feeder has not confirmed for %ss that it receives all updates, so leases"
                             + " may be missing and history is unknown",
@@ -183,7 +180,8 @@ public final class SourceDiagnostics {
                     + activity.describeHosts(
                         source,
                         source.getFeedersList().stream()
-                            .filter(each -> each.getName().equals(feeder.name())))));
+                            .filter(each -> each.getName().equals(feeder.name()))),
+                feeder.name()));
       }
     }
   }
@@ -199,13 +197,12 @@ public final class SourceDiagnostics {
               SourceWarning.Kind.CERTIFICATE,
               List.of(connection.getSource()),
               connection.getFeeder(),
-              "has a feeder whose certificate "
-                  + (secondsLeft < 0 ? "has expired" : "expires soon"),
               "feeder %s at %s cannot connect with it after %s"
                   .formatted(
                       connection.getFeeder(),
                       FeederActivity.locate(connection),
-                      Instant.ofEpochSecond(end))));
+                      Instant.ofEpochSecond(end)),
+              secondsLeft < 0 ? "has expired" : "expires soon"));
     }
   }
 
@@ -221,7 +218,6 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.PARTLY_FED,
           name,
-          "is only partly loaded",
           "queries that match nothing get QueryTerminated instead of an empty answer");
     }
     long skewMillis = observed.skewMillis().orElse(0);
@@ -229,31 +225,26 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.CLOCK,
           name,
-          String.format(
-              Locale.ROOT,
-              "has a clock that is %.1fs %s cluster time",
-              Math.abs(skewMillis) / 1e3,
-              skewMillis > 0 ? "ahead of" : "behind"),
-          "expected less than " + CLOCK_SKEW_MILLIS_MAX / 1_000 + "s");
+          "expected less than " + CLOCK_SKEW_MILLIS_MAX / 1_000 + "s",
+          String.format(Locale.ROOT, "%.1f", Math.abs(skewMillis) / 1e3),
+          skewMillis > 0 ? "ahead of" : "behind");
     }
     if (observed.missingSince().isPresent()) {
       add(
           SourceWarning.Kind.GAP,
           name,
-          "may be missing lease updates since "
-              + Instant.ofEpochSecond(observed.missingSince().getAsLong()),
           "its feeder has not yet completed a reconciliation with the DHCP server, and keeps"
-              + " retrying");
+              + " retrying",
+          Instant.ofEpochSecond(observed.missingSince().getAsLong()));
     }
     if (observed.isUnreported()) {
       add(
           SourceWarning.Kind.UNREPORTED,
           name,
-          "has a DHCP server that grants leases without sending updates to its feeder",
           "new leases are found only at the next reconciliation");
     }
     if (view.isSilent(source)) {
-      add(SourceWarning.Kind.SILENT, name, "is silent", describeSilence(source));
+      add(SourceWarning.Kind.SILENT, name, describeSilence(source));
     } else if (!activity.isDisconnected(source)) { // a stopped feeder has its own warning
       activity.missedRenewals(source).ifPresent(missed -> addNoRenewals(name, missed));
     }
@@ -263,7 +254,6 @@ public final class SourceDiagnostics {
     add(
         SourceWarning.Kind.NO_RENEWALS,
         name,
-        "gets no renewals",
         String.format(
             "%s of %s sampled clients should have renewed since its last grant at %s. Its feeder"
                 + " may not see the leases that they get. A DHCP server that is down, or an outage"
@@ -289,7 +279,6 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.NO_RELAY_IDS,
           name,
-          "sends leases without a relay-ID",
           String.format(
               "one is present in %s of the last %s relayed exchanges, and a query by relay-ID from"
                   + " %s found nothing",
@@ -301,7 +290,6 @@ public final class SourceDiagnostics {
     add(
         SourceWarning.Kind.NO_RELAYS,
         name,
-        "sends leases without relay data",
         "it is present in %s of the last %s exchanges, and a query by %s from %s found nothing"
             .formatted(share.matched(), share.total(), id, requestor));
   }
@@ -311,21 +299,20 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.UNKNOWN_LINK,
           name,
-          "sends leases on unknown links",
           Plural.of(observed.unlinkedPuts(), "update")
               + " since this node started matched no link, such as "
               + observed.unlinked().stream()
                   .limit(EXAMPLES_MAX)
                   .map(SourceDiagnostics::describe)
                   .collect(Collectors.joining("; "))
-              + ". Queries by link do not find these leases");
+              + ". Queries by link do not find these leases",
+          "sends leases");
     }
     if (!observed.misplaced().isEmpty()) {
       Misplaced example = observed.misplaced().get(0);
       add(
           SourceWarning.Kind.SUBNET_IDS,
           name,
-          "uses subnet ids that do not match the links",
           String.format(
               "%s has subnet id %s, which belongs to link %s, but the lease is on link %s and is"
                   + " stored there",
@@ -341,11 +328,9 @@ public final class SourceDiagnostics {
       add(
           SourceWarning.Kind.UNKNOWN_LINK,
           source.getName(),
-          "has "
-              + (report.getTruncated() ? "at least " : "")
-              + Plural.of(leases.getCount(), "live lease")
-              + " on unknown links",
-          "queries by link do not find leases such as " + leases.getExample());
+          "queries by link do not find leases such as " + leases.getExample(),
+          (report.getTruncated() ? "has at least " : "has ")
+              + Plural.of(leases.getCount(), "live lease"));
     }
   }
 
@@ -391,11 +376,11 @@ public final class SourceDiagnostics {
         SourceWarning.Kind.CONFLICT,
         pair,
         "",
-        "conflict over " + Plural.of(conflicts.size(), "lease"),
         (conflicts.size() == 1 ? "" : "for example ")
             + last.lease()
             + ", which one source assigned to a different client "
             + Plural.of(last.takeovers(), "time")
-            + " while it was still valid at the other (expected one client per lease)");
+            + " while it was still valid at the other (expected one client per lease)",
+        Plural.of(conflicts.size(), "lease"));
   }
 }

@@ -13,8 +13,7 @@
  * DHCPv6 server.
  *
  * <p>{@code SourceDiagnostics} turns the findings of the Kea feeders and the other evidence into
- * source warnings. {@code SourceWarning} declares the remedy of each, and whether leases or routes
- * may be missing.
+ * source warnings. {@code SourceWarning.Kind} declares each as a {@code ProblemType}.
  *
  * <p>Each {@code HealthCheck} carries its problems. Together they are the one list that {@code
  * bindery health}, the console and the metric {@code bindery_problem} show. {@code ProblemMonitor}

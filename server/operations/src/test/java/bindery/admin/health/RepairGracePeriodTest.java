@@ -14,7 +14,7 @@ final class RepairGracePeriodTest {
   private final RepairGracePeriod grace = new RepairGracePeriod();
 
   private static SourceWarning warning(SourceWarning.Kind kind) {
-    return SourceWarning.of(kind, List.of("kea"), "", "has a problem", "evidence");
+    return SourceWarning.of(kind, List.of("kea"), "", "evidence");
   }
 
   private boolean isProblemAt(int second, SourceWarning.Kind kind) {

@@ -115,7 +115,8 @@ final class SourceDiagnosticsTest {
   @Test
   void heldSweep_firstAdvisesToStopKea() {
     SourceWarning warning =
-        SourceWarning.of(SourceWarning.Kind.SWEEP_HELD, List.of("kea1"), "", "omits", "many");
+        SourceWarning.of(
+            SourceWarning.Kind.SWEEP_HELD, List.of("kea1"), "", "many", 9, "10 leases");
 
     assertThat(warning.remedy())
         .startsWith("If Kea has lost its leases, stop Kea now")
@@ -138,7 +139,7 @@ final class SourceDiagnosticsTest {
   @Test
   void duplicateFeeder_remedy_namesTheFeederToStop() {
     SourceWarning warning =
-        SourceWarning.of(SourceWarning.Kind.DUPLICATE_FEEDER, List.of("kea"), "f", "", "");
+        SourceWarning.of(SourceWarning.Kind.DUPLICATE_FEEDER, List.of("kea"), "f", "", "f");
 
     assertThat(warning.withRemovalOfGuest("f.guest-1").remedy())
         .contains("If the guest or waiting feeder is on a copied host, stop that feeder instead")
