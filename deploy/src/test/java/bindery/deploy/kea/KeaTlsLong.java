@@ -26,9 +26,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Follows the steps of docs/kea.md for a real pair that has TLS for its whole relationship. */
+/** Follows the steps of the manual for a real pair that has TLS for its whole relationship. */
 final class KeaTlsLong {
-  private static final Path DOC = Path.of("..", "docs", "kea.md");
+  private static final Path GUIDE = Path.of("..", "docs", "kea.md");
+  private static final Path REFERENCE = Path.of("..", "docs", "reference", "kea-feeders.md");
   private static final Pattern SETTINGS =
       Pattern.compile("(?s)```yaml\\n(BINDERY_KEA: https.*?)```");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -53,7 +54,7 @@ final class KeaTlsLong {
     assertThat(withoutTls.stop()).as("exit code of a feeder that kept running").isZero();
 
     String settings =
-        SETTINGS.matcher(Files.readString(DOC)).results().findFirst().orElseThrow().group(1);
+        SETTINGS.matcher(Files.readString(REFERENCE)).results().findFirst().orElseThrow().group(1);
     List<RestartableProcess> feeders = new ArrayList<>();
     for (KeaServer kea : testbed.keaServers()) {
       writeSettings(kea, settings.replace(": ", "="));
@@ -67,9 +68,7 @@ final class KeaTlsLong {
     // A reconciliation could also have found the new leases.
     assertThat(testbed.output(onHost(primary, "curl -sk https://127.0.0.1:8765/metrics")))
         .containsPattern("bindery_kea_leases_total\\{outcome=\"committed\"} [1-9]");
-    assertThat(DocCommands.read(DOC))
-        .filteredOn(step -> List.of("tls", "checked").contains(step.target()))
-        .hasSize(2)
+    assertThat(List.of(DocCommands.first(GUIDE, "checked"), DocCommands.first(REFERENCE, "tls")))
         .allSatisfy(step -> step.assertOutput(testbed.output(onHost(primary, step.commands()))));
     feeders.forEach(feeder -> assertThat(feeder.log()).doesNotContain("kea_check_failed"));
   }
