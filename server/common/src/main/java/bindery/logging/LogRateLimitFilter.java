@@ -55,6 +55,7 @@ public final class LogRateLimitFilter extends TurboFilter {
           entry("kea_check_not_reported", Limit.of(1, ofHours(1))),
           entry("kea_grants_unreadable", Limit.of(1, ofHours(1))),
           entry("kea_lease_back", STATEMENT_LIMIT),
+          entry("kea_state_unwritten", Limit.of(1, ofHours(1))),
           entry("kea_variable_ignored", Limit.of(1, ofMinutes(10), 0)), // each variable or lease
           entry("lease_file_missing", Limit.of(1, ofMinutes(10))),
           entry("leasequery_waiting", Limit.of(1, ofHours(1))),

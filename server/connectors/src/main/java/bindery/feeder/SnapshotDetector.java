@@ -1,12 +1,9 @@
 package bindery.feeder;
 
-import bindery.base.DurableFiles;
 import bindery.base.Scheduler;
 import bindery.v1.CheckFeederResponse;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,10 +36,9 @@ final class SnapshotDetector {
   private static final long BEHIND_SECONDS_MAX = 60;
   // A snapshot lacks the rows that the server's host had not yet written to its disk.
   private static final long UNSYNCED_SECONDS_MAX = 120;
-  private static final int FILE_BYTES_MAX = 64;
   private static final Pattern CONTENT = Pattern.compile("(\\d{1,18}) (\\d{1,18}) (\\d{1,18})\n");
 
-  private final Path file;
+  private final StateFile file;
   private final LongPredicate isOwnInstance;
   private final Scheduler scheduler;
   private final Object fileLock = new Object();
@@ -59,7 +55,7 @@ final class SnapshotDetector {
    * @param isOwnInstance says whether a feeder with this file has chosen an instance number
    */
   SnapshotDetector(Path file, LongPredicate isOwnInstance, Scheduler scheduler) {
-    this.file = file.toAbsolutePath();
+    this.file = new StateFile(file.toAbsolutePath());
     this.isOwnInstance = isOwnInstance;
     this.scheduler = scheduler;
     confirmedNanos = scheduler.nanoTime();
@@ -73,7 +69,7 @@ final class SnapshotDetector {
   Optional<Duration> findLostTime(CheckFeederResponse previous) {
     Matcher saved = CONTENT.matcher(read());
     // An earlier run could neither update nor delete the file in a read-only directory.
-    if (!saved.matches() || !Files.isWritable(file.resolveSibling("."))) {
+    if (!saved.matches() || !Files.isWritable(file.path().resolveSibling("."))) {
       return Optional.empty();
     }
     boolean isSameSession = previous.getSession() == Long.parseLong(saved.group(1));
@@ -94,8 +90,8 @@ final class SnapshotDetector {
   }
 
   private String read() {
-    try (InputStream content = Files.newInputStream(file)) {
-      return new String(content.readNBytes(FILE_BYTES_MAX), StandardCharsets.US_ASCII);
+    try {
+      return file.read().orElse("");
     } catch (IOException e) {
       LOG.debug("cannot check for a return to a snapshot: {}", e.toString());
       return "";
@@ -126,23 +122,20 @@ final class SnapshotDetector {
   /** Stores the session and the times. Blocks on the write. */
   void save() {
     synchronized (fileLock) {
-      try {
-        Optional<String> content = format();
-        if (content.isPresent()) {
-          DurableFiles.write(file, content.get());
-        }
-      } catch (IOException e) {
-        if (Thread.currentThread().isInterrupted()) {
-          return; // the feeder stops, so the old time stays right
-        }
-        var unused = file.toFile().delete(); // its old time would look like a snapshot
-        LOG.warn(
-            "event=position_not_saved cannot write {}: {}; feeding continues, but the feeder may"
-                + " not notice if this host returns to a snapshot; check the space and"
-                + " permissions of its directory",
-            file,
-            e.toString());
-      }
+      format().ifPresent(text -> file.save(text, SnapshotDetector::onSaveFailed));
     }
+  }
+
+  private static void onSaveFailed(Path file, String reason) {
+    if (Thread.currentThread().isInterrupted()) {
+      return; // the feeder stops, so the old time stays right
+    }
+    var unused = file.toFile().delete(); // its old time would look like a snapshot
+    LOG.warn(
+        "event=position_not_saved cannot write {}: {}; feeding continues, but the feeder may"
+            + " not notice if this host returns to a snapshot; check the space and"
+            + " permissions of its directory",
+        file,
+        reason);
   }
 }

@@ -1,12 +1,10 @@
 package bindery.feeder.tail;
 
-import bindery.base.DurableFiles;
 import bindery.base.InputFiles;
+import bindery.feeder.StateFile;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
@@ -21,14 +19,14 @@ import java.util.Optional;
 public final class PositionFile {
   private static final int BYTES_MAX = 64 << 10;
 
-  private final Path file;
-  private final Path runningMarker;
+  private final StateFile file;
+  private final StateFile runningMarker;
   private final SavedPosition.Owner owner;
   private boolean hasSaved;
 
   PositionFile(Path file, SavedPosition.Owner owner) {
-    this.file = file.toAbsolutePath();
-    runningMarker = Path.of(this.file + ".running");
+    this.file = new StateFile(file.toAbsolutePath(), BYTES_MAX);
+    runningMarker = new StateFile(Path.of(this.file.path() + ".running"));
     this.owner = owner;
   }
 
@@ -40,36 +38,36 @@ public final class PositionFile {
    */
   Optional<SavedPosition> load() throws IOException, UnusablePositionException {
     try {
-      SavedPosition saved = SavedPosition.parse(readText(file));
-      if (!saved.owner().equals(owner)) {
+      Optional<SavedPosition> saved = read(file);
+      if (saved.isPresent() && !saved.get().owner().equals(owner)) {
         throw new UnusablePositionException(
-            "the position file belongs to " + saved.owner() + " (expected " + owner + ")");
+            "the position file belongs to " + saved.get().owner() + " (expected " + owner + ")");
       }
-      return Optional.of(saved);
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
+      return saved;
     } catch (UnusablePositionException e) {
-      Path aside = file.resolveSibling(file.getFileName() + ".aside");
-      Files.move(file, aside, StandardCopyOption.REPLACE_EXISTING);
+      Path aside = Path.of(file.path() + ".aside");
+      Files.move(file.path(), aside, StandardCopyOption.REPLACE_EXISTING);
       throw new UnusablePositionException(
-          file + ": " + e.getMessage() + "; renamed it to " + aside, e);
+          file.path() + ": " + e.getMessage() + "; renamed it to " + aside, e);
     }
   }
 
   /** Returns the lease file that a position file belongs to; empty if it cannot be read. */
   public static Optional<Path> leaseFileOf(Path file) {
     try {
-      return Optional.of(Path.of(SavedPosition.parse(readText(file)).owner().file()));
+      return read(new StateFile(file, BYTES_MAX)).map(saved -> Path.of(saved.owner().file()));
     } catch (IOException | UnusablePositionException e) {
       return Optional.empty();
     }
   }
 
-  private static String readText(Path file) throws IOException, UnusablePositionException {
+  private static Optional<SavedPosition> read(StateFile file)
+      throws IOException, UnusablePositionException {
     // Also keeps a device such as /dev/null from being renamed.
-    InputFiles.requireRegular(file, "a position file");
+    InputFiles.requireRegular(file.path(), "a position file");
     try {
-      return InputFiles.readText(file, BYTES_MAX, StandardCharsets.UTF_8);
+      Optional<String> text = file.read();
+      return text.isEmpty() ? Optional.empty() : Optional.of(SavedPosition.parse(text.get()));
     } catch (InputFiles.TooLargeException e) {
       throw new UnusablePositionException(
           "not a position file (expected at most " + BYTES_MAX + " bytes)", e);
@@ -81,33 +79,34 @@ public final class PositionFile {
   /** Durably replaces the saved position. After a failure, the old one may remain. */
   void save(SavedPosition position) throws IOException {
     if (!hasSaved) {
-      DurableFiles.write(runningMarker, "");
+      runningMarker.write("");
       hasSaved = true;
     }
-    DurableFiles.write(file, position.format());
+    file.write(position.format());
   }
 
   /**
    * Returns true if the run that saved the position did not stop cleanly. Call it before a save.
    */
   boolean isFromCrashedRun() {
-    return Files.exists(runningMarker);
+    return Files.exists(runningMarker.path());
   }
 
   /** Records a clean stop. A position of an earlier run keeps that run's marker. */
   void markStopped() {
     if (hasSaved) {
-      var unused = runningMarker.toFile().delete(); // a marker that stays only suggests a crash
+      var unused =
+          runningMarker.path().toFile().delete(); // a marker that stays only suggests a crash
     }
   }
 
   /** Returns when the position was saved, or 1970 if that is unknown. */
   Instant savedAt() {
-    return Instant.ofEpochMilli(file.toFile().lastModified());
+    return Instant.ofEpochMilli(file.path().toFile().lastModified());
   }
 
   /** Deletes the saved position, so that the next start runs a full resync. */
   void delete() throws IOException {
-    DurableFiles.deleteDurably(file);
+    file.delete();
   }
 }

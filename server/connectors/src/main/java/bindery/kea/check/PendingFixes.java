@@ -1,12 +1,10 @@
 package bindery.kea.check;
 
-import bindery.base.DurableFiles;
 import bindery.base.VisibleText;
+import bindery.feeder.StateFile;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaRequirement;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
@@ -24,7 +22,7 @@ final class PendingFixes {
   private static final Logger LOG = LoggerFactory.getLogger(PendingFixes.class);
 
   private final KeaConfigMonitor monitor;
-  private final Optional<Path> stateFile;
+  private final Optional<StateFile> stateFile;
   private final Map<KeaRequirement, Violation> violations = new EnumMap<>(KeaRequirement.class);
   private Optional<String> lastActivity = Optional.empty();
 
@@ -33,7 +31,7 @@ final class PendingFixes {
 
   PendingFixes(KeaConfigMonitor monitor, Optional<Path> stateFile) {
     this.monitor = monitor;
-    this.stateFile = stateFile;
+    this.stateFile = stateFile.map(StateFile::new);
   }
 
   /** Records the current problems, and adds the earlier ones that Kea may still have. */
@@ -44,7 +42,7 @@ final class PendingFixes {
       Map<KeaRequirement, String> problems)
       throws InterruptedException {
     if (lastActivity.isEmpty()) {
-      stateFile.filter(Files::exists).ifPresent(this::load);
+      stateFile.ifPresent(this::load);
     }
     boolean hasNewUpdate = !lastActivity.orElse(activity).equals(activity);
     lastActivity = Optional.of(activity);
@@ -84,40 +82,35 @@ final class PendingFixes {
     }
   }
 
-  private void load(Path file) {
-    try {
-      for (String line : Files.readAllLines(file)) {
-        String[] fields = line.split(" ", 3);
-        if (fields.length < 3) {
-          throw new IOException("invalid line (expected CHECK TIME PROBLEM)");
-        }
-        violations.put(
-            KeaRequirement.parse(fields[0]), new Violation(Long.parseLong(fields[1]), fields[2]));
-      }
-    } catch (IOException | IllegalArgumentException e) {
-      warn(file, e);
+  private void load(StateFile file) {
+    if (!file.load(lines -> lines.forEach(this::parse), PendingFixes::warn)) {
       save(file);
     }
   }
 
-  private void save(Path file) {
+  private void parse(String line) {
+    String[] fields = line.split(" ", 3);
+    if (fields.length < 3) {
+      throw new IllegalArgumentException("invalid line (expected CHECK TIME PROBLEM)");
+    }
+    violations.put(
+        KeaRequirement.parse(fields[0]), new Violation(Long.parseLong(fields[1]), fields[2]));
+  }
+
+  private void save(StateFile file) {
     StringBuilder text = new StringBuilder();
     violations.forEach(
         (check, violation) ->
             text.append(
                 "%s %s %s\n"
                     .formatted(check.label(), violation.fileChangedMillis(), violation.problem())));
-    try {
-      DurableFiles.write(file, text.toString());
-    } catch (IOException e) {
-      warn(file, e);
-    }
+    file.save(text.toString(), PendingFixes::warn);
   }
 
-  private static void warn(Path file, Exception e) {
+  private static void warn(Path file, String reason) {
     LOG.warn(
         "event=kea_check_state_unusable {}: {}; after a restart of the feeder, a check can pass before Kea has loaded its corrected file",
         file,
-        e.toString());
+        reason);
   }
 }

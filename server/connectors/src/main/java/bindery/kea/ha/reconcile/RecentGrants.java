@@ -1,16 +1,12 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.base.DurableFiles;
-import bindery.base.InputFiles;
+import bindery.feeder.StateFile;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseUpdate;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -45,9 +41,8 @@ public final class RecentGrants {
   private static final Logger LOG = LoggerFactory.getLogger(RecentGrants.class);
   private static final int GRANTS_PER_SECOND = 4;
   private static final int GRANTS_MAX = 2_048;
-  private static final int FILE_BYTES_MAX = 16 << 10;
 
-  private final Path file;
+  private final StateFile file;
   private final Object fileLock = new Object();
 
   // In the order of their arrival.
@@ -58,8 +53,6 @@ public final class RecentGrants {
   @GuardedBy("this") private long endedCltt;
 
   @GuardedBy("fileLock") private List<Grant> saved;
-
-  @GuardedBy("fileLock") private boolean hasFailed;
 
   /**
    * Describes one grant or renewal.
@@ -89,27 +82,22 @@ public final class RecentGrants {
 
   /** Loads the file of an earlier run. Unreadable content is logged and ignored. */
   public RecentGrants(Path directory) {
-    file = directory.resolve("last-grants");
+    file = new StateFile(directory.resolve("last-grants"));
     saved = load(file);
     saved.forEach(grant -> grants.put(grant.lease(), grant));
   }
 
-  private static List<Grant> load(Path file) {
-    try {
-      return InputFiles.readText(file, FILE_BYTES_MAX, StandardCharsets.UTF_8)
-          .lines()
-          .map(Grant::parse)
-          .toList();
-    } catch (NoSuchFileException e) {
-      return List.of();
-    } catch (IOException | IllegalArgumentException e) {
-      LOG.warn(
-          "event=kea_grants_unreadable cannot read {}: {}; this file records Kea's last grants, so"
-              + " the feeder may not notice if Kea has lost them in a power cut; check the disk",
-          file,
-          e.toString());
-      return List.of();
-    }
+  private static List<Grant> load(StateFile file) {
+    List<Grant> loaded = new ArrayList<>();
+    file.load(
+        lines -> loaded.addAll(lines.stream().map(Grant::parse).toList()),
+        (path, reason) ->
+            LOG.warn(
+                "event=kea_grants_unreadable cannot read {}: {}; this file records Kea's last grants, so"
+                    + " the feeder may not notice if Kea has lost them in a power cut; check the disk",
+                path,
+                reason));
+    return loaded;
   }
 
   /** Notes one of Kea's updates. */
@@ -179,28 +167,25 @@ public final class RecentGrants {
       if (hasInherited() || oldestFirst.equals(saved)) {
         return;
       }
-      try {
-        if (oldestFirst.isEmpty()) {
-          DurableFiles.deleteDurably(file);
-        } else {
-          DurableFiles.write(
-              file, String.join("", oldestFirst.stream().map(Grant::format).toList()));
-        }
+      String text = String.join("", oldestFirst.stream().map(Grant::format).toList());
+      if (text.isEmpty()
+          ? file.delete(RecentGrants::warnUnwritten)
+          : file.save(text, RecentGrants::warnUnwritten)) {
         saved = oldestFirst;
-        hasFailed = false;
-      } catch (IOException e) {
-        if (!hasFailed) {
-          LOG.warn(
-              "event=kea_state_unwritten cannot write {}: {}; this file records Kea's last grants;"
-                  + " feeding continues, but the feeder may not notice if Kea loses them in a power"
-                  + " cut; check its directory's space and permissions",
-              file,
-              e.toString());
-        }
-        hasFailed = true;
-        var unused = file.toFile().delete(); // its grants may end unnoticed, and would look lost
+      } else {
+        // Its grants may end unnoticed, and would look lost.
+        var unused = file.path().toFile().delete();
       }
     }
+  }
+
+  private static void warnUnwritten(Path file, String reason) {
+    LOG.warn(
+        "event=kea_state_unwritten cannot write {}: {}; this file records Kea's last grants;"
+            + " feeding continues, but the feeder may not notice if Kea loses them in a power"
+            + " cut; check its directory's space and permissions",
+        file,
+        reason);
   }
 
   /** Deletes the file, so that the next run does not suspect a power cut. Blocks. */

@@ -1,11 +1,8 @@
 package bindery.kea.ha.server;
 
-import bindery.base.DurableFiles;
+import bindery.feeder.StateFile;
 import bindery.model.DhcpTime;
-import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,7 +30,7 @@ public final class UnsyncedServerTracker {
   private static final long WRITE_INTERVAL_SECONDS = 60;
   private static final long LIFETIME_SECONDS_MIN = 86_400;
 
-  private final Path file;
+  private final StateFile file;
   private final Map<String, Long> lastServedAlone = new TreeMap<>();
   private final Map<String, Long> unsentCounts = new HashMap<>();
   private long writtenAt;
@@ -41,23 +38,22 @@ public final class UnsyncedServerTracker {
 
   /** Loads the file of an earlier run; unreadable content is ignored. */
   public UnsyncedServerTracker(Path directory) {
-    file = directory.resolve("alone");
-    if (Files.exists(file)) {
-      try {
-        for (String line : Files.readAllLines(file, StandardCharsets.UTF_8)) {
-          int space = line.indexOf(' ');
-          lastServedAlone.put(
-              line.substring(0, Math.max(space, 0)), Long.parseLong(line.substring(space + 1)));
-        }
-      } catch (IOException | NumberFormatException e) {
-        LOG.warn(
-            "event=kea_alone_unreadable cannot read {}: {}; ignoring this record of Kea"
-                + " servers that served without their HA partner, so reconciliation may remove"
-                + " leases that only an unreachable server holds; check the file",
-            file,
-            e.toString());
-      }
-    }
+    file = new StateFile(directory.resolve("alone"));
+    file.load(
+        lines -> lines.forEach(this::parse),
+        (path, reason) ->
+            LOG.warn(
+                "event=kea_alone_unreadable cannot read {}: {}; ignoring this record of Kea"
+                    + " servers that served without their HA partner, so reconciliation may remove"
+                    + " leases that only an unreachable server holds; check the file",
+                path,
+                reason));
+  }
+
+  private void parse(String line) {
+    int space = line.indexOf(' ');
+    lastServedAlone.put(
+        line.substring(0, Math.max(space, 0)), Long.parseLong(line.substring(space + 1)));
   }
 
   /**
@@ -112,16 +108,15 @@ public final class UnsyncedServerTracker {
     StringBuilder lines = new StringBuilder();
     lastServedAlone.forEach(
         (name, served) -> lines.append(name).append(' ').append(served).append('\n'));
-    try {
-      DurableFiles.write(file, lines.toString());
-    } catch (IOException e) {
-      LOG.warn(
-          "event=kea_alone_unwritten cannot write {}: {}; this file records which Kea"
-              + " servers served without their HA partner; feeding continues, but after a"
-              + " restart, reconciliation may remove leases that only an unreachable server"
-              + " holds; check its directory's space and permissions",
-          file,
-          e.toString());
-    }
+    file.save(
+        lines.toString(),
+        (path, reason) ->
+            LOG.warn(
+                "event=kea_alone_unwritten cannot write {}: {}; this file records which Kea"
+                    + " servers served without their HA partner; feeding continues, but after a"
+                    + " restart, reconciliation may remove leases that only an unreachable server"
+                    + " holds; check its directory's space and permissions",
+                path,
+                reason));
   }
 }

@@ -1,19 +1,20 @@
 package bindery.kea.ha.state;
 
-import bindery.base.DurableFiles;
+import bindery.base.InputFiles;
 import bindery.base.Scheduler;
 import bindery.base.VisibleText;
+import bindery.feeder.StateFile;
 import bindery.model.DhcpTime;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,7 +38,8 @@ public final class GapTracker implements AutoCloseable {
   private static final Duration BACKLOG_MAX = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
-  private final Path file;
+  private final StateFile file;
+  private final StateFile epochFile;
   private final HaMetrics metrics;
   private final AsyncFileWriter writer;
 
@@ -63,11 +65,12 @@ public final class GapTracker implements AutoCloseable {
     this.scheduler = scheduler;
     lastLossNanos = scheduler.nanoTime();
     Files.createDirectories(directory);
-    this.file = directory.resolve("gap");
+    file = new StateFile(directory.resolve("gap"));
+    epochFile = new StateFile(directory.resolve("epoch"));
     this.metrics = metrics;
     writer = new AsyncFileWriter("kea-gaps", scheduler);
-    if (Files.exists(file)) {
-      current = parse(Files.readString(file, StandardCharsets.ISO_8859_1));
+    current = read(file).map(GapTracker::parse).orElse(null);
+    if (current != null) {
       isInherited = true;
       LOG.warn(
           "event=kea_gap_open lease updates from Kea may be missing since {}: {}; the"
@@ -77,6 +80,14 @@ public final class GapTracker implements AutoCloseable {
           current.reason());
     }
     metrics.registerGapAge(() -> currentGap().map(Gap::since), scheduler);
+  }
+
+  private static Optional<String> read(StateFile file) throws IOException {
+    try {
+      return file.read();
+    } catch (InputFiles.TooLargeException | CharacterCodingException e) {
+      return Optional.of(""); // a damaged file still shows that a gap is open
+    }
   }
 
   private static Gap parse(String text) {
@@ -181,29 +192,26 @@ public final class GapTracker implements AutoCloseable {
   }
 
   private void writeFile(Gap opened) {
-    try {
-      DurableFiles.write(file, "since " + opened.since() + "\nreason " + opened.reason() + "\n");
-    } catch (IOException e) {
-      LOG.error(
-          "event=kea_gap_unwritten cannot write {}: {}; this file records since when"
-              + " lease updates from Kea may be missing; feeding continues, but a restart"
-              + " would forget this gap; check its directory's space and permissions",
-          file,
-          e.toString());
-    }
+    file.save(
+        "since " + opened.since() + "\nreason " + opened.reason() + "\n",
+        (path, reason) ->
+            LOG.error(
+                "event=kea_gap_unwritten cannot write {}: {}; this file records since when"
+                    + " lease updates from Kea may be missing; feeding continues, but a restart"
+                    + " would forget this gap; check its directory's space and permissions",
+                path,
+                reason));
   }
 
   private void deleteFile() {
-    try {
-      DurableFiles.deleteDurably(file);
-    } catch (IOException e) {
-      LOG.error(
-          "event=kea_gap_undeleted cannot delete {}: {}; this file records a gap in"
-              + " Kea's lease updates that is now repaired, so the next start will wrongly"
-              + " report the gap as open; check its directory's permissions",
-          file,
-          e.toString());
-    }
+    file.delete(
+        (path, reason) ->
+            LOG.error(
+                "event=kea_gap_undeleted cannot delete {}: {}; this file records a gap in"
+                    + " Kea's lease updates that is now repaired, so the next start will wrongly"
+                    + " report the gap as open; check its directory's permissions",
+                path,
+                reason));
   }
 
   /**
@@ -213,34 +221,27 @@ public final class GapTracker implements AutoCloseable {
    * @param last the last epoch of this process; 0 if none
    */
   public long nextEpoch(long last) {
-    Path epochFile = file.resolveSibling("epoch");
-    long previous = last;
-    try {
-      previous = Math.max(last, Long.parseLong(Files.readString(epochFile).strip()));
-    } catch (NoSuchFileException e) {
-      LOG.debug(
-          "event=kea_epoch_first no saved epoch (feed session number) yet; deriving one"
-              + " from the current time");
-    } catch (IOException | NumberFormatException e) {
-      LOG.warn(
-          "event=kea_epoch_unreadable cannot read {}: {}; this file holds the feeder's"
-              + " last epoch (feed session number); continuing with a new epoch based on the"
-              + " current time; check the file",
-          epochFile,
-          e.toString());
-    }
-    long next = Math.max(scheduler.millis(), previous + 1);
-    try {
-      DurableFiles.write(epochFile, next + "\n");
-    } catch (IOException e) {
-      LOG.warn(
-          "event=kea_epoch_unwritten cannot write {}: {}; this file holds the feeder's"
-              + " last epoch (feed session number); feeding continues, but the cluster may"
-              + " refuse the feeder after a restart if the clock was set back; check its"
-              + " directory's space and permissions",
-          epochFile,
-          e.toString());
-    }
+    AtomicLong stored = new AtomicLong();
+    epochFile.load(
+        lines -> stored.set(Long.parseLong(String.join(" ", lines).strip())),
+        (path, reason) ->
+            LOG.warn(
+                "event=kea_epoch_unreadable cannot read {}: {}; this file holds the feeder's"
+                    + " last epoch (feed session number); continuing with a new epoch based on the"
+                    + " current time; check the file",
+                path,
+                reason));
+    long next = Math.max(scheduler.millis(), Math.max(last, stored.get()) + 1);
+    epochFile.save(
+        next + "\n",
+        (path, reason) ->
+            LOG.warn(
+                "event=kea_epoch_unwritten cannot write {}: {}; this file holds the feeder's"
+                    + " last epoch (feed session number); feeding continues, but the cluster may"
+                    + " refuse the feeder after a restart if the clock was set back; check its"
+                    + " directory's space and permissions",
+                path,
+                reason));
     return next;
   }
 
