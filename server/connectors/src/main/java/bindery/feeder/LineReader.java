@@ -86,7 +86,11 @@ public final class LineReader implements Closeable {
       }
       hasPartialLine = true;
       int from = position;
-      position = ByteSearch.indexOf(buffer, from, limit, '\n');
+      int end = from;
+      while (end < limit && buffer[end] != '\n') {
+        end++;
+      }
+      position = end;
       append(from, position - from);
       if (position < limit) {
         position++;

@@ -1,7 +1,6 @@
 package bindery.kea.csv;
 
 import bindery.base.Plural;
-import bindery.feeder.ByteSearch;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.syntax.KeaFormatException;
 import java.nio.charset.StandardCharsets;
@@ -203,7 +202,10 @@ final class LeaseFileColumns {
     int cells = 0;
     int start = 0;
     while (start <= length && cells < limit) {
-      start = ByteSearch.indexOf(row, start, length, ',') + 1;
+      while (start < length && row[start] != ',') {
+        start++;
+      }
+      start++;
       if (++cells < starts.length) {
         starts[cells] = start;
       }

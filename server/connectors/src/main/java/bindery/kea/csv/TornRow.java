@@ -1,6 +1,5 @@
 package bindery.kea.csv;
 
-import bindery.feeder.ByteSearch;
 import bindery.model.Ipv6Address;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -35,7 +34,7 @@ final class TornRow {
 
   /** Returns whether the line has a zero byte, which Kea never writes. */
   static boolean hasZero(byte[] line) {
-    return ByteSearch.indexOf(line, 0, line.length, '\0') < line.length;
+    return new String(line, StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
   }
 
   /** Returns the text after the last zero byte, or null unless it begins with a whole address. */
@@ -53,7 +52,10 @@ final class TornRow {
    * is a valid address, or if the line is not of this kind or is ambiguous.
    */
   static byte @Nullable [] findRowInFirstCell(byte[] line) {
-    int end = ByteSearch.indexOf(line, 0, line.length, ',');
+    int end = 0;
+    while (end < line.length && line[end] != ',') {
+      end++;
+    }
     String cell = new String(line, 0, end, StandardCharsets.ISO_8859_1);
     if (end > 2 * ADDRESS_CHARS_MAX || isAddress(cell)) {
       return null;
