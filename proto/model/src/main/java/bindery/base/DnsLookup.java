@@ -100,10 +100,7 @@ public final class DnsLookup {
 
   /** Describes a lookup that has not finished within this time. */
   public static String describeTimeout(Duration timeout) {
-    long millis = timeout.toMillis();
-    return "no answer to the DNS lookup within "
-        + (millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + " ms")
-        + ADVICE;
+    return "no answer to the DNS lookup within " + DurationText.ofTimeout(timeout) + ADVICE;
   }
 
   /** Describes the JDK's failure to resolve a host. The caller names the host. */

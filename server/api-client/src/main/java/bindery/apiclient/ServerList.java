@@ -3,6 +3,7 @@ package bindery.apiclient;
 import bindery.apiclient.ApiException.Kind;
 import bindery.base.DevPorts;
 import bindery.base.DnsLookup;
+import bindery.base.DurationText;
 import bindery.base.FutureFailure;
 import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
@@ -311,7 +312,7 @@ public final class ServerList implements AutoCloseable {
           if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
             failOver(server);
             throw noResponseError(
-                server, effect, "no answer within " + formatDuration(deadline), e);
+                server, effect, "no answer within " + DurationText.ofTimeoutOption(deadline), e);
           } else if (e.getStatus().getCode() != Status.Code.UNAVAILABLE) {
             throw toApiException(server, e);
           } else if (effect == Effect.NON_IDEMPOTENT_WRITE) {
@@ -363,7 +364,9 @@ public final class ServerList implements AutoCloseable {
       return null;
     }
     if (state != ConnectivityState.TRANSIENT_FAILURE) {
-      return "no connection within " + formatDuration(timeout) + connectionHints(server);
+      return "no connection within "
+          + DurationText.ofTimeoutOption(timeout)
+          + connectionHints(server);
     }
     // A channel reveals the cause only to calls, so make a read-only one. It fails at once, so it
     // has the whole deadline, which a stall of this process is less likely to exceed.
@@ -375,7 +378,9 @@ public final class ServerList implements AutoCloseable {
       return null;
     } catch (StatusRuntimeException e) {
       if (e.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED) {
-        return "no connection within " + formatDuration(deadline) + connectionHints(server);
+        return "no connection within "
+            + DurationText.ofTimeoutOption(deadline)
+            + connectionHints(server);
       }
       boolean isReached =
           e.getStatus().getCode() != Status.Code.UNAVAILABLE
@@ -407,11 +412,6 @@ public final class ServerList implements AutoCloseable {
 
   private static Duration min(Duration first, Duration second) {
     return first.compareTo(second) < 0 ? first : second;
-  }
-
-  private static String formatDuration(Duration time) {
-    long millis = time.toMillis();
-    return millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms";
   }
 
   /** Waits until the channel has connected or failed, or the time is up, and returns its state. */

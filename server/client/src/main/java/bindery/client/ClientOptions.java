@@ -1,5 +1,6 @@
 package bindery.client;
 
+import bindery.base.DurationText;
 import java.time.Duration;
 
 /**
@@ -52,14 +53,11 @@ public record ClientOptions(
   private static void checkTimeout(String name, Duration timeout) {
     if (timeout.compareTo(Duration.ofMillis(1)) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException(
-          name + " " + formatTimeout(timeout) + " is out of range (expected 1 ms to 1 day)");
+          name
+              + " "
+              + DurationText.ofTimeout(timeout)
+              + " is out of range (expected 1 ms to 1 day)");
     }
-  }
-
-  /** Formats a timeout as {@code 30 s}, or as {@code 300 ms} if it is not in whole seconds. */
-  static String formatTimeout(Duration timeout) {
-    long millis = timeout.toMillis();
-    return millis % 1_000 == 0 ? millis / 1_000 + " s" : millis + " ms";
   }
 
   /** Returns a copy with this connect timeout. */

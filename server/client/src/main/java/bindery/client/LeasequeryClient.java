@@ -1,6 +1,7 @@
 package bindery.client;
 
 import bindery.base.DevPorts;
+import bindery.base.DurationText;
 import bindery.model.HostPort;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
@@ -359,7 +360,7 @@ public final class LeasequeryClient implements Closeable {
       if (isOtherProtocol()) {
         return Optional.of(otherProtocolMessage());
       }
-      String within = ClientOptions.formatTimeout(options.dataTimeout());
+      String within = DurationText.ofTimeout(options.dataTimeout());
       // If the path drops large packets, even the first message of a large answer is lost.
       String hint =
           hasAnswered

@@ -1,9 +1,9 @@
 package bindery.command;
 
+import bindery.base.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -12,8 +12,6 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Corrects a command line that has options before the name of their command. */
 final class ArgumentOrder {
-  private static final Pattern SHELL_WORD = Pattern.compile("[\\w@%+=:,./-]+");
-
   private ArgumentOrder() {}
 
   /** Returns the corrected line, quoted for a shell; empty if the order is not the mistake. */
@@ -31,7 +29,7 @@ final class ArgumentOrder {
         return Optional.of(
             command.qualifiedName()
                 + Stream.concat(misplaced.stream(), rest.stream())
-                    .map(word -> " " + quote(word))
+                    .map(word -> " " + ShellWord.quote(word))
                     .collect(Collectors.joining()));
       }
     }
@@ -63,9 +61,5 @@ final class ArgumentOrder {
       next += 1 + (nameAndValue.length == 1 ? option.arity().min() : 0);
     }
     return next == words.size();
-  }
-
-  private static String quote(String word) {
-    return SHELL_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

@@ -38,34 +38,36 @@ public final class SystemdNotifier {
     if (!isEnabled) {
       return;
     }
-    String reason;
     try {
-      Process process =
-          new ProcessBuilder("systemd-notify", state)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      if (process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        reason =
-            process.exitValue() == 0
-                ? ""
-                : "systemd-notify exited with code " + process.exitValue();
-      } else {
-        process.destroyForcibly();
-        reason = "systemd-notify timed out after " + TIMEOUT_SECONDS + " s";
-      }
+      run(state);
     } catch (IOException e) {
-      reason = String.valueOf(e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      reason = "interrupted while waiting for systemd-notify";
-    }
-    if (!reason.isEmpty()) {
       LOG.warn(
           "event=supervisor_not_told word={}: cannot notify systemd: {} (expected systemd-notify in"
               + " PATH, and NotifyAccess=all in the unit)",
           state,
-          reason);
+          e.getMessage());
+    }
+  }
+
+  /** Sends a state, such as {@code READY=1}. Blocks for up to 10 s. */
+  static void run(String state) throws IOException {
+    Process process =
+        new ProcessBuilder("systemd-notify", state)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        throw new IOException("systemd-notify timed out after " + TIMEOUT_SECONDS + " s");
+      }
+      if (process.exitValue() != 0) {
+        throw new IOException("systemd-notify exited with code " + process.exitValue());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException("interrupted while waiting for systemd-notify", e);
+    } finally {
+      process.destroyForcibly();
     }
   }
 }

@@ -1,12 +1,9 @@
 package bindery.command;
 
 import bindery.base.BackgroundRunner;
-import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,19 +12,16 @@ import org.slf4j.LoggerFactory;
  * Sends keep-alive notifications to systemd while a health check passes, so that systemd restarts a
  * hung service. Does nothing unless the service has {@code WatchdogSec}.
  *
- * <p>Java has no UNIX datagram sockets, so it runs {@code systemd-notify}. The service therefore
- * needs {@code NotifyAccess=all}.
+ * <p>The service needs {@code NotifyAccess=all}, because {@link SystemdNotifier} runs a program.
  */
 public final class SystemdWatchdog implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SystemdWatchdog.class);
-  private static final List<String> NOTIFY = List.of("systemd-notify", "WATCHDOG=1");
   // Several checks in a row must fail before the timeout.
   private static final int CHECKS_PER_TIMEOUT = 6;
-  private static final int NOTIFY_TIMEOUT_SECONDS = 10;
 
   private final BackgroundRunner runner = new BackgroundRunner("watchdog");
   private final BooleanSupplier isHealthy;
-  private final List<String> notifyCommand;
+  private final BackgroundRunner.Task keepAlive;
 
   /**
    * Creates a watchdog without starting it.
@@ -35,12 +29,12 @@ public final class SystemdWatchdog implements AutoCloseable {
    * @param isHealthy called on the watchdog's own thread; may block, which counts as a failure
    */
   public SystemdWatchdog(BooleanSupplier isHealthy) {
-    this(isHealthy, NOTIFY);
+    this(isHealthy, () -> SystemdNotifier.run("WATCHDOG=1"));
   }
 
-  SystemdWatchdog(BooleanSupplier isHealthy, List<String> notifyCommand) {
+  SystemdWatchdog(BooleanSupplier isHealthy, BackgroundRunner.Task keepAlive) {
     this.isHealthy = isHealthy;
-    this.notifyCommand = notifyCommand;
+    this.keepAlive = keepAlive;
   }
 
   /** Starts the checks if systemd has set {@code WATCHDOG_USEC} in this environment. */
@@ -52,30 +46,15 @@ public final class SystemdWatchdog implements AutoCloseable {
     }
   }
 
-  private void check() throws InterruptedException {
+  private void check() {
     try {
       if (isHealthy.getAsBoolean()) {
-        notifySystemd();
+        keepAlive.run();
       } else {
         warn("the service failed its own health check");
       }
-    } catch (IOException | RuntimeException e) {
+    } catch (Exception e) {
       warn(e.toString());
-    }
-  }
-
-  private void notifySystemd() throws IOException, InterruptedException {
-    Process process =
-        new ProcessBuilder(notifyCommand)
-            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
-    try {
-      if (!process.waitFor(NOTIFY_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        throw new IOException(String.join(" ", notifyCommand) + " failed");
-      }
-    } finally {
-      process.destroyForcibly();
     }
   }
 

@@ -1,8 +1,8 @@
 package bindery.tls;
 
+import bindery.base.FileStamp;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -21,13 +21,13 @@ public final class ReloadingValue<T> {
   private volatile T value;
   private volatile Optional<String> error = Optional.empty();
 
-  @GuardedBy("this") private List<String> stamps;
+  @GuardedBy("this") private List<FileStamp> stamps;
 
   @GuardedBy("this") private String loggedError = "";
 
   public ReloadingValue(List<Path> files, Loader<T> loader) throws IOException {
     this.files = List.copyOf(files);
-    stamps = files.stream().map(ReloadingValue::stamp).toList();
+    stamps = files.stream().map(FileStamp::of).toList();
     value = loader.load();
   }
 
@@ -49,7 +49,7 @@ public final class ReloadingValue<T> {
    */
   public synchronized boolean reloadIfChanged(
       boolean isForced, Loader<T> loader, Consumer<String> errorLog) {
-    List<String> current = files.stream().map(ReloadingValue::stamp).toList();
+    List<FileStamp> current = files.stream().map(FileStamp::of).toList();
     boolean isChanged = isForced || !current.equals(stamps);
     try {
       value = isChanged ? loader.load() : value;
@@ -66,17 +66,6 @@ public final class ReloadingValue<T> {
         errorLog.accept(message);
       }
       return false;
-    }
-  }
-
-  // Includes ctime, so that a change of permissions counts too.
-  private static String stamp(Path file) {
-    try {
-      return file.getFileSystem().supportedFileAttributeViews().contains("unix")
-          ? Files.readAttributes(file, "unix:ctime,lastModifiedTime,size,ino").toString()
-          : Files.readAttributes(file, "lastModifiedTime,size").toString();
-    } catch (IOException e) {
-      return e.toString(); // the file may be being replaced
     }
   }
 }

@@ -3,19 +3,15 @@ package bindery.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 final class SystemdWatchdogTest {
   @Test
-  void notification_isSentOnlyAfterAPassedCheck(@TempDir Path directory) {
-    Path notified = directory.resolve("notified");
+  void notification_isSentOnlyAfterAPassedCheck() {
+    AtomicBoolean notified = new AtomicBoolean();
     AtomicBoolean isHealthy = new AtomicBoolean();
     AtomicInteger checks = new AtomicInteger();
     try (SystemdWatchdog watchdog =
@@ -24,16 +20,15 @@ final class SystemdWatchdogTest {
               if (checks.incrementAndGet() == 1) {
                 throw new IllegalStateException("a failure must not end the checks");
               }
-              // Only one check passes. A second touch could run while JUnit deletes the directory.
-              return isHealthy.getAndSet(false);
+              return isHealthy.get();
             },
-            List.of("touch", notified.toString()))) {
+            () -> notified.set(true))) {
       watchdog.start(Map.of("WATCHDOG_USEC", "60000"));
       await().until(() -> checks.get() > 3);
-      assertThat(notified).doesNotExist();
+      assertThat(notified).isFalse();
 
       isHealthy.set(true);
-      await().until(() -> Files.exists(notified));
+      await().untilTrue(notified);
     }
   }
 }

@@ -2,6 +2,7 @@ package bindery.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.base.DurationText;
 import bindery.base.NameSuggester;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,7 +26,7 @@ final class TextFormattingTest {
     "4294967295, infinite"
   })
   void lifetime_anySeconds_isItsTwoLargestUnits(long seconds, String text) {
-    assertThat(Durations.formatLifetime(seconds)).isEqualTo(text);
+    assertThat(DurationText.formatLifetime(seconds)).isEqualTo(text);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package bindery.feeder;
 
+import bindery.base.DurationText;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -49,17 +50,10 @@ public final class ProgressEstimate {
     double done = share.getAsDouble();
     text += ", " + (int) (100 * done) + "%";
     return lines > base.lines() && done > base.share()
-        ? text + ", " + format(seconds * (1 - done) / (done - base.share())) + " left"
+        ? text
+            + ", "
+            + DurationText.format(Math.round(seconds * (1 - done) / (done - base.share())))
+            + " left"
         : text;
-  }
-
-  private static String format(double seconds) {
-    long rounded = Math.round(seconds);
-    if (rounded < 60) {
-      return rounded + "s";
-    }
-    return rounded < 3_600
-        ? rounded / 60 + "m " + rounded % 60 + "s"
-        : rounded / 3_600 + "h " + rounded % 3_600 / 60 + "m";
   }
 }

@@ -1,5 +1,6 @@
 package bindery.routes;
 
+import bindery.base.ShellWord;
 import bindery.model.Ipv6Address;
 import bindery.routes.kernel.Forwarding;
 import bindery.routes.kernel.HostInterface;
@@ -11,7 +12,6 @@ import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -24,7 +24,6 @@ import java.util.stream.Collectors;
 final class LastHopReport {
   private static final int LONGER_ROUTES_SHOWN = 3;
   private static final int PING_HEADER_BYTES = 48; // IPv6 and ICMPv6
-  private static final Pattern SHELL_WORD = Pattern.compile("[\\w.:%@/-]+");
 
   private final Forwarding kernel;
   private final KernelRouteCheck routes;
@@ -227,18 +226,18 @@ final class LastHopReport {
     String nextHop = route.nextHop() + (route.nextHop().isLinkLocal() ? "%" + port.name() : "");
     out.println("If the customer is still offline, check what this command cannot judge:");
     out.println("   the firewall:              nft list ruleset; ip6tables-save");
-    out.println("   the line:                  ping -c 3 " + quote(nextHop));
+    out.println("   the line:                  ping -c 3 " + ShellWord.quote(nextHop));
     out.println(
         "   the MTU:                   ping -c 3 -M do -s "
             + fullPingSize(port)
             + " "
-            + quote(nextHop));
+            + ShellWord.quote(nextHop));
     out.println("   whether packets arrive:    tcpdump -n -i any net " + route.prefix());
     out.println(
         "   the route for its replies: ip -6 route get REMOTE_ADDRESS from "
             + routes.sampleAddress(route)
             + " iif "
-            + quote(port.name()));
+            + ShellWord.quote(port.name()));
     out.println("If no packet arrives, check that this router announces the prefix.");
     out.println(
         "If packets leave and no reply returns, check the default route and the firewall of the customer's router.");
@@ -251,10 +250,6 @@ final class LastHopReport {
     } catch (IOException e) {
       return "MTU_MINUS_" + PING_HEADER_BYTES;
     }
-  }
-
-  private static String quote(String word) {
-    return SHELL_WORD.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 
   private void print(String subject, Check check) throws InterruptedException {

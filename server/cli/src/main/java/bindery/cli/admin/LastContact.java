@@ -1,6 +1,6 @@
 package bindery.cli.admin;
 
-import bindery.command.Durations;
+import bindery.base.DurationText;
 import bindery.v1.SourceStatus;
 
 /**
@@ -12,7 +12,7 @@ final class LastContact {
 
   static String format(SourceStatus source) {
     return source.hasHeardMillis()
-        ? Durations.format(source.getHeardMillis() / 1_000) + " ago"
+        ? DurationText.format(source.getHeardMillis() / 1_000) + " ago"
         : "never";
   }
 }

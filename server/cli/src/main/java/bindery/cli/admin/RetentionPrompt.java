@@ -1,10 +1,10 @@
 package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
+import bindery.base.DurationText;
 import bindery.base.Plural;
 import bindery.base.Quantity;
 import bindery.command.CommandException;
-import bindery.command.Durations;
 import bindery.v1.CountHistoryResponse;
 import bindery.v1.SetSettingsRequest;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ record RetentionPrompt(PromptContext context) {
 
   private static String describeChange(String name, long from, long to) {
     return "This lowers %s from %s to %s."
-        .formatted(name, Durations.spellOut(from), Durations.spellOut(to));
+        .formatted(name, DurationText.spellOut(from), DurationText.spellOut(to));
   }
 
   private String countHistory(long retainSeconds) throws InterruptedException {

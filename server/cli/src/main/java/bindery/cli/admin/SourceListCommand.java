@@ -3,8 +3,8 @@ package bindery.cli.admin;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.base.DurationText;
 import bindery.base.Plural;
-import bindery.command.Durations;
 import bindery.command.TableWriter;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
@@ -134,13 +134,13 @@ public final class SourceListCommand extends ListCommand<StatusResponse> {
             ? ", waiting for the feeder"
             : ", " + sync.getLeasesPerSecond() + " per second");
     if (sync.hasSecondsLeft()) {
-      text.append(", about ").append(Durations.format(sync.getSecondsLeft())).append(" left");
+      text.append(", about ").append(DurationText.format(sync.getSecondsLeft())).append(" left");
     }
     return text.toString();
   }
 
   static String lag(SourceStatus source) {
-    return "lag " + Durations.format(source.getLagMillis() / 1_000);
+    return "lag " + DurationText.format(source.getLagMillis() / 1_000);
   }
 
   /** Describes the most important state of the source. */

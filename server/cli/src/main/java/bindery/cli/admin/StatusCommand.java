@@ -2,11 +2,11 @@ package bindery.cli.admin;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
+import bindery.base.DurationText;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.print.FormatArguments;
 import bindery.command.BaseCommand;
-import bindery.command.Durations;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.model.HostPort;
@@ -134,6 +134,6 @@ public final class StatusCommand extends BaseCommand {
   private static String describeLastSeen(MemberStatus member) {
     return member.getHeardMillis() < 0
         ? "has not yet received a heartbeat"
-        : "has received no heartbeat for " + Durations.format(member.getHeardMillis() / 1_000);
+        : "has received no heartbeat for " + DurationText.format(member.getHeardMillis() / 1_000);
   }
 }

@@ -1,6 +1,6 @@
 package bindery.cli.print;
 
-import bindery.command.Durations;
+import bindery.base.DurationText;
 import bindery.command.TableWriter;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
@@ -39,9 +39,9 @@ public final class BindingTableWriter extends BindingWriter {
       List<String> cells = new ArrayList<>();
       cells.add(data.client().toString());
       cells.add(lease.key().toString());
-      cells.add(Durations.formatLifetime(lease.preferredLifetime()));
-      cells.add(Durations.formatLifetime(lease.validLifetime()));
-      cells.add(Durations.format(data.cltAge()) + " ago");
+      cells.add(DurationText.formatLifetime(lease.preferredLifetime()));
+      cells.add(DurationText.formatLifetime(lease.validLifetime()));
+      cells.add(DurationText.format(data.cltAge()) + " ago");
       if (includeQuery) {
         cells.add(origin.query().words());
       }

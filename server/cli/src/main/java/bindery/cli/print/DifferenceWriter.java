@@ -1,8 +1,8 @@
 package bindery.cli.print;
 
+import bindery.base.DurationText;
 import bindery.client.merge.LeaseDifference;
 import bindery.client.merge.ToldLease;
-import bindery.command.Durations;
 import bindery.command.TableWriter;
 import bindery.model.HostPort;
 import bindery.model.LeaseKey;
@@ -99,8 +99,8 @@ public final class DifferenceWriter implements AutoCloseable {
     return List.of(
         servers.get(reported.server()) + ":",
         "client " + reported.client(),
-        "valid " + Durations.formatLifetime(reported.lease().validLifetime()),
-        "heard " + Durations.format(reported.cltAge()) + " ago");
+        "valid " + DurationText.formatLifetime(reported.lease().validLifetime()),
+        "heard " + DurationText.format(reported.cltAge()) + " ago");
   }
 
   private ObjectNode json(LeaseDifference found) {

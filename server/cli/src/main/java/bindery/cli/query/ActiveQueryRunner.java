@@ -1,5 +1,6 @@
 package bindery.cli.query;
 
+import bindery.base.DurationText;
 import bindery.cli.print.BindingWriter;
 import bindery.cli.print.QueryFormat;
 import bindery.cli.print.QueryTotals;
@@ -7,7 +8,6 @@ import bindery.client.ChangeFollower;
 import bindery.client.ChangeReceiver;
 import bindery.client.ExchangeObserver;
 import bindery.client.FollowRefusedException;
-import bindery.command.Durations;
 import bindery.command.ExitCode;
 import bindery.command.StopHook;
 import bindery.model.HostPort;
@@ -128,9 +128,9 @@ final class ActiveQueryRunner implements ChangeReceiver {
                 + (isEnded
                     ? ""
                     : "  "
-                        + Durations.formatLifetime(change.lease().preferredLifetime())
+                        + DurationText.formatLifetime(change.lease().preferredLifetime())
                         + "  "
-                        + Durations.formatLifetime(change.lease().validLifetime())));
+                        + DurationText.formatLifetime(change.lease().validLifetime())));
   }
 
   private void flush() {
@@ -148,7 +148,7 @@ final class ActiveQueryRunner implements ChangeReceiver {
             + reason
             + (wait.isZero()
                 ? "; trying the next server"
-                : "; retrying in " + Durations.format(Math.max(1, wait.toSeconds()))));
+                : "; retrying in " + DurationText.format(Math.max(1, wait.toSeconds()))));
     err.flush();
   }
 }

@@ -1,5 +1,6 @@
 package bindery.kea.config;
 
+import bindery.base.FileStamp;
 import java.util.Map;
 import java.util.Optional;
 
@@ -8,7 +9,7 @@ final class InstalledKea {
   private static final int OUTPUT_BYTES_MAX = 64;
 
   private final String path;
-  private long modifiedMillis = -1;
+  private FileStamp stamp = FileStamp.MISSING;
   private String version = "";
 
   InstalledKea(Map<String, String> environment) {
@@ -19,9 +20,9 @@ final class InstalledKea {
   /** Returns the output of {@code kea-dhcp6 -v}, or "". Runs it again after an upgrade. */
   String version() throws InterruptedException {
     Optional<LocalProgram> program = LocalProgram.find("kea-dhcp6", path);
-    if (program.isPresent()
-        && (version.isEmpty() || program.get().file().lastModified() != modifiedMillis)) {
-      modifiedMillis = program.get().file().lastModified();
+    FileStamp current = program.map(kea -> FileStamp.of(kea.file().toPath())).orElse(stamp);
+    if (program.isPresent() && (version.isEmpty() || !current.equals(stamp))) {
+      stamp = current;
       version = program.get().run(OUTPUT_BYTES_MAX, "-v");
     }
     return version;

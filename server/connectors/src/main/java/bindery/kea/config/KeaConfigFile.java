@@ -1,12 +1,11 @@
 package bindery.kea.config;
 
+import bindery.base.FileStamp;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -22,7 +21,7 @@ final class KeaConfigFile {
 
   private final Path file;
   private final Cooldown retry;
-  private final Map<Path, Map<String, Object>> attributes = new HashMap<>();
+  private final Map<Path, FileStamp> stamps = new HashMap<>();
   private Optional<Exception> failure = Optional.empty();
 
   KeaConfigFile(Path file, LongSupplier nanoClock) {
@@ -34,18 +33,19 @@ final class KeaConfigFile {
   Optional<KeaConfig> readIfChanged() {
     boolean isRetryDue = failure.isPresent() && !hasSyntaxError() && retry.isOver();
     if (!isRetryDue
-        && !attributes.isEmpty()
-        && attributes.entrySet().stream()
-            .allMatch(last -> last.getValue().equals(stat(last.getKey())))) {
+        && !stamps.isEmpty()
+        && stamps.entrySet().stream()
+            .allMatch(last -> last.getValue().equals(FileStamp.of(last.getKey())))) {
       return Optional.empty();
     }
-    attributes.clear();
+    stamps.clear();
     failure = Optional.empty();
     try {
-      // The attributes are read first, so that a concurrent change is noticed.
       return Optional.of(
           KeaConfigParser.parseFile(
-              file, path -> attributes.putIfAbsent(path, stat(path)), KeaConfigParser.SUBNETS_MAX));
+              file,
+              path -> stamps.putIfAbsent(path, FileStamp.of(path)),
+              KeaConfigParser.SUBNETS_MAX));
     } catch (IOException | KeaFormatException e) {
       failure = Optional.of(e);
       retry.start(RETRY_DELAY);
@@ -55,24 +55,12 @@ final class KeaConfigFile {
 
   /** Makes the next call read the file, even if it has not changed. */
   void invalidate() {
-    attributes.clear();
-  }
-
-  // Unlike the modification time, ctime also shows a restored copy and new permissions.
-  private static Map<String, Object> stat(Path path) {
-    try {
-      return Files.readAttributes(path, "unix:ctime,size,ino");
-    } catch (IOException e) {
-      return Map.of();
-    }
+    stamps.clear();
   }
 
   /** Returns when the files last changed before they were read, in milliseconds since 1970. */
   long changedMillis() {
-    return attributes.values().stream()
-        .mapToLong(each -> each.get("ctime") instanceof FileTime time ? time.toMillis() : 0)
-        .max()
-        .orElse(0);
+    return stamps.values().stream().mapToLong(FileStamp::changedMillis).max().orElse(0);
   }
 
   boolean hasSyntaxError() {

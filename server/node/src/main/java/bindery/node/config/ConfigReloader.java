@@ -1,6 +1,7 @@
 package bindery.node.config;
 
 import bindery.base.BackgroundRunner;
+import bindery.base.FileStamp;
 import bindery.base.Plural;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.tls.ValidityPolicy;
@@ -39,7 +40,7 @@ public final class ConfigReloader implements AutoCloseable {
   private List<String> errors = List.of();
   private int missingPolls;
   private NodeConfig current;
-  private Optional<String> fingerprint;
+  private FileStamp stamp;
 
   private ConfigReloader(
       ConfigSource source,
@@ -50,7 +51,7 @@ public final class ConfigReloader implements AutoCloseable {
     this.current = current;
     this.requestorListener = requestorListener;
     this.proxyListener = proxyListener;
-    fingerprint = source.fingerprint();
+    stamp = source.stamp();
   }
 
   public static ConfigReloader start(
@@ -69,13 +70,13 @@ public final class ConfigReloader implements AutoCloseable {
   }
 
   private void poll() {
-    Optional<String> latest = source.fingerprint();
+    FileStamp latest = source.stamp();
     checkFileExists();
-    if (latest.isEmpty()) {
+    if (latest.equals(FileStamp.MISSING)) {
       return;
     }
-    boolean hasChanged = !latest.equals(fingerprint);
-    fingerprint = latest;
+    boolean hasChanged = !latest.equals(stamp);
+    stamp = latest;
     // An error can also be corrected in a file that the configuration names.
     if (hasChanged || !errors.isEmpty()) {
       errors = reload(hasChanged);

@@ -1,10 +1,9 @@
 package bindery.node.config;
 
-import java.io.IOException;
+import bindery.base.FileStamp;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,22 +35,7 @@ public record ConfigSource(
     return file != null && !Files.exists(file);
   }
 
-  /**
-   * Returns the file's modification time, size and readability, or empty if there is no file at the
-   * moment.
-   */
-  Optional<String> fingerprint() {
-    try {
-      return file == null
-          ? Optional.empty()
-          : Optional.of(
-              Files.getLastModifiedTime(file)
-                  + " "
-                  + Files.size(file)
-                  + " "
-                  + Files.isReadable(file));
-    } catch (IOException e) {
-      return Optional.empty(); // the file may be in the middle of being replaced
-    }
+  FileStamp stamp() {
+    return file == null ? FileStamp.MISSING : FileStamp.of(file);
   }
 }
