@@ -31,6 +31,21 @@ import org.slf4j.LoggerFactory;
  * Feeds a lease file over one feed stream: runs a full resync or resumes from a saved position,
  * then sends each new row, and resyncs after every gap.
  *
+ * <p>The session moves through these {@linkplain Phase phases}:
+ *
+ * <pre>
+ * from      event                                                      to
+ * READING   the session starts at a saved position                     TAILING
+ * READING   the rows that existed at the start of the resync are read  DRAINING
+ * DRAINING  all items are acknowledged, and an end mark is sent        ENDING
+ * DRAINING  all items are acknowledged, and no end mark is needed      TAILING
+ * ENDING    the end mark is acknowledged                               TAILING
+ * any       the file was closed, and is opened again                   READING
+ * </pre>
+ *
+ * <p>A gap, a switch to another file or a due resync closes the file. The phase stays until the
+ * file is open again, so a tailer that stops meanwhile still saves its acknowledged position.
+ *
  * <p>Runs on one thread that never blocks on the cluster. While the window is full it stops reading
  * but keeps polling the file, so that the server can rotate it meanwhile.
  */
@@ -58,22 +73,22 @@ final class TailerSession {
   private final Optional<PositionFile> positionFile;
   private final Scheduler scheduler;
   private final TailerDelay delay;
-
   private final TailerCoverage coverage;
-  private LeaseJournal.@Nullable Tail tail;
+
   private Phase phase = Phase.READING;
-  private boolean isSwept; // the last resync was complete and no row has failed since
-  private long failedFileNumber; // number of the file with the last failed row
-  private boolean isCleanedUp;
-  private boolean hasSentHeartbeat;
-  private boolean isClean = true; // every row of this resync could be fed
-  private long rejectedBefore;
+  private LeaseJournal.@Nullable Tail tail; // null while the file is closed
   private long unfinishedBytes; // at the end of the file, when a resync last reached it
   private Duration resyncDelay = Duration.ZERO; // before the next resync
+  private boolean hasSentHeartbeat;
+
+  // The failures since the last resync began; see isComplete.
+  private boolean hasFailedRow;
+  private long rejectedBefore; // the rejects that are older, or that hasFailedRow covers
+  private long failedFileNumber; // number of the file with the last failed row
+  private boolean isCleanedUp; // the server has cleaned up that file, which causes the next resync
+
+  private Optional<SavedPosition> saved = Optional.empty(); // by this session, since its resync
   private long savedNanos;
-  private AckedProgress saved = AckedProgress.NONE;
-  private boolean isSavedClean;
-  private long savedSession;
   private long attemptedSession; // the session at the last attempt to save
 
   private enum Phase {
@@ -168,17 +183,17 @@ final class TailerSession {
   private void resumeFrom(SavedPosition from) {
     try {
       tail = input.journal().resume(from.position());
-      isSwept = from.isSwept();
+      hasFailedRow = !from.isSwept();
       rejectedBefore = tracker.counts().rejected();
       enter(Phase.TAILING);
       save();
       reporter.accept(
           "resuming from "
               + from.position()
-              + (isSwept
+              + (from.isSwept()
                   ? " without a resync"
                   : ", and then resyncing, because a row may have failed"));
-      if (!isSwept) {
+      if (hasFailedRow) {
         state.requestResync(); // only that finds the row again, for the warning
       }
     } catch (GapException | IOException e) {
@@ -190,6 +205,11 @@ final class TailerSession {
     phase = next;
     delay.setResyncing(next != Phase.TAILING);
     state.setCaughtUp(next == Phase.TAILING);
+  }
+
+  /** Returns true if no row was malformed or rejected since the last resync began. */
+  private boolean isComplete() {
+    return !hasFailedRow && tracker.counts().rejected() == rejectedBefore;
   }
 
   private void step() throws ApiException, InterruptedException {
@@ -253,8 +273,7 @@ final class TailerSession {
     }
     coverage.onResyncBegun();
     deleteSavedPosition();
-    isClean = true;
-    isSwept = false;
+    hasFailedRow = false;
     rejectedBefore = tracker.counts().rejected();
     failedRows.beginResync(isCleanedUp);
     isCleanedUp = false;
@@ -340,7 +359,7 @@ final class TailerSession {
       return;
     }
     Optional<Item> due = Optional.empty();
-    if (options.isAuthoritative() && isSwept && tracker.counts().rejected() == rejectedBefore) {
+    if (options.isAuthoritative() && isComplete()) {
       due = coverage.takeDue();
     } else if (!hasSentHeartbeat && stream.isClockSampleDue(scheduler.nanoTime())) {
       // Heartbeats carry the clock too, and would stop confirming history after this item.
@@ -375,10 +394,10 @@ final class TailerSession {
     long rejected = tracker.counts().rejected();
     if (rejected != rejectedBefore) {
       rejectedBefore = rejected;
-      isSwept = false;
+      hasFailedRow = true;
       failedFileNumber = tracker.rejectedFile();
     }
-    boolean mayHelp = !isSwept && failedRows.mayCleanupHelp();
+    boolean mayHelp = hasFailedRow && failedRows.mayCleanupHelp();
     isCleanedUp = mayHelp && current.isCleanedUp(failedFileNumber);
     if (isCleanedUp || failedRows.isResyncDue()) {
       reporter.accept(
@@ -395,13 +414,13 @@ final class TailerSession {
       tracker.awaitProgress(options.pollInterval().toMillis());
       return;
     }
-    boolean isComplete = isClean && tracker.counts().rejected() == rejectedBefore;
+    boolean isComplete = isComplete();
     if (phase == Phase.DRAINING && marksResyncs()) {
       writer.endSync(isComplete);
       enter(Phase.ENDING);
       return;
     }
-    isSwept = isComplete;
+    hasFailedRow = !isComplete;
     rejectedBefore = tracker.counts().rejected();
     resyncDelay = Duration.ZERO;
     enter(Phase.TAILING);
@@ -433,8 +452,7 @@ final class TailerSession {
     if (malformed == null) {
       return;
     }
-    isClean = false;
-    isSwept = false;
+    hasFailedRow = true;
     if (phase == Phase.TAILING) {
       failedFileNumber = location.fileNumber();
     }
@@ -475,7 +493,7 @@ final class TailerSession {
   }
 
   private void deleteSavedPosition() {
-    saved = AckedProgress.NONE;
+    saved = Optional.empty();
     try {
       if (positionFile.isPresent()) {
         positionFile.get().delete();
@@ -508,29 +526,22 @@ final class TailerSession {
         || acked.position().isEmpty()) {
       return;
     }
-    boolean isClean =
-        isSwept && tracker.counts().rejected() == rejectedBefore && !tracker.isAwaitingOutcome();
-    if (acked.position().equals(saved.position())
-        && isClean == isSavedClean
-        && session == savedSession) {
+    SavedPosition next =
+        new SavedPosition(
+            options.positionOwner(input.file()),
+            stream.feeder().epoch(),
+            session,
+            acked.sequence(),
+            stream.opened().getIncarnation(),
+            isComplete() && !tracker.isAwaitingOutcome(),
+            acked.position().get());
+    if (saved.filter(last -> resumesAlike(last, next)).isPresent()) {
       return;
     }
     savedNanos = scheduler.nanoTime();
     try {
-      positionFile
-          .get()
-          .save(
-              new SavedPosition(
-                  options.positionOwner(input.file()),
-                  stream.feeder().epoch(),
-                  session,
-                  acked.sequence(),
-                  stream.opened().getIncarnation(),
-                  isClean,
-                  acked.position().get()));
-      saved = acked;
-      savedSession = session;
-      isSavedClean = isClean;
+      positionFile.get().save(next);
+      saved = Optional.of(next);
     } catch (IOException e) {
       LOG.warn(
           "event=position_not_saved {}; feeding continues, but after a restart some"
@@ -538,6 +549,12 @@ final class TailerSession {
               + " file's directory",
           e.toString());
     }
+  }
+
+  private static boolean resumesAlike(SavedPosition one, SavedPosition other) {
+    return one.position().equals(other.position())
+        && one.isSwept() == other.isSwept()
+        && one.session() == other.session();
   }
 
   // Gives items in flight a few seconds to be acknowledged.

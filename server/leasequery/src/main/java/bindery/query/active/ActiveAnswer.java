@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,19 @@ import org.slf4j.LoggerFactory;
  * store has then. Base-time guarantees that all changes up to that time were sent, so a requestor
  * can resume from it on any node.
  *
+ * <p>The answer moves through these {@linkplain Phase phases}:
+ *
+ * <pre>
+ * from             event                                                     to
+ * REPLY_PENDING    start() finds that the query must be refused              REFUSAL_PENDING
+ * REFUSAL_PENDING  fill() writes the REPLY                                   REFUSED
+ * REPLY_PENDING    fill() writes the REPLY                                   STREAMING
+ * REPLY_PENDING    fill() finds a request to terminate, or fails             TERMINATED
+ * STREAMING        the same, or the links have changed the query's plan      TERMINATED
+ * </pre>
+ *
+ * <p>Closing is not a phase, because the outcome is read afterwards.
+ *
  * <p>{@link #fill}, the state accessors and {@link #close} must be called by one thread at a time,
  * with a happens-before edge between them. All other methods are thread-safe.
  */
@@ -40,9 +54,18 @@ public final class ActiveAnswer implements AutoCloseable {
 
   private enum Phase {
     REPLY_PENDING,
+    REFUSAL_PENDING,
     STREAMING,
-    ENDED
+    REFUSED,
+    TERMINATED
   }
+
+  /**
+   * Asks the answer to end with QueryTerminated.
+   *
+   * @param isDataMissing whether DataMissing comes first
+   */
+  private record Termination(String reason, boolean isDataMissing) {}
 
   private final ActiveAnswerService service;
   private final ChangeDispatcher dispatcher;
@@ -54,11 +77,10 @@ public final class ActiveAnswer implements AutoCloseable {
   private final SubscriberCatchUp catchUp = new SubscriberCatchUp();
   private final BaseTimeTracker baseTime = new BaseTimeTracker();
 
-  private AnswerPlan plan = ActiveAnswerService.linksChangedRefusal(); // placeholder until planned
   private Subscription subscription = Subscription.ALL;
   private long linksChanged;
   private Phase phase = Phase.REPLY_PENDING;
-  private Status status = Status.SUCCESS;
+  private Status status = Status.SUCCESS; // set from REFUSAL_PENDING or TERMINATED on
   private @Nullable ChangeReport report;
   private @Nullable ChangedBinding current;
   private @Nullable ChangedBinding previous;
@@ -72,10 +94,11 @@ public final class ActiveAnswer implements AutoCloseable {
   private int replyBytes; // size of the REPLY on this page
   private int filledBytes;
 
-  private volatile @Nullable String endReason;
-  private volatile boolean hasClockStepped;
+  // Other threads set or read these, in any phase.
+  private final AtomicReference<@Nullable Termination> termination = new AtomicReference<>();
   private volatile boolean isHeartbeatDue;
   private volatile List<Integer> relayLinks = List.of();
+
   private boolean isClosed;
 
   ActiveAnswer(
@@ -97,13 +120,17 @@ public final class ActiveAnswer implements AutoCloseable {
   /** Plans the query and subscribes to changes. Blocks on the store. */
   void start() {
     OptionalLong startTime = query.startTime();
+    AnswerPlan plan;
     try (StoreView view = service.view()) {
       plan = service.plan(query, scope, view);
       relayLinks = relayLinks(view);
       linksChanged = view.linksChanged();
       revision = view.revision();
     }
-    if (plan instanceof AnswerPlan.Scan scan) {
+    if (plan instanceof AnswerPlan.Refuse refuse) {
+      status = refuse.status();
+      phase = Phase.REFUSAL_PENDING;
+    } else if (plan instanceof AnswerPlan.Scan scan) {
       subscription =
           new Subscription(scan.selector(), AnswerFactory.linkAddress(query), scope.links());
       long reached = dispatcher.add(this, subscription.trigger());
@@ -139,7 +166,8 @@ public final class ActiveAnswer implements AutoCloseable {
 
   /** Requests that the answer end with QueryTerminated. */
   public void terminate(String reason) {
-    endReason = reason;
+    termination.updateAndGet(
+        earlier -> new Termination(reason, earlier != null && earlier.isDataMissing()));
     wake.run();
   }
 
@@ -148,8 +176,8 @@ public final class ActiveAnswer implements AutoCloseable {
    * without a change of any binding, so a catch-up would not correct them.
    */
   void onClockStep() {
-    hasClockStepped = true;
-    terminate("a clock has been set; query again");
+    termination.set(new Termination("a clock has been set; query again", true));
+    wake.run();
   }
 
   /** Requests a heartbeat message if there is nothing else to send. */
@@ -168,22 +196,17 @@ public final class ActiveAnswer implements AutoCloseable {
     replyBytes = 0;
     filledBytes = 0;
     try {
-      String reason = endReason;
-      // An error before the first message belongs in the REPLY (RFC 7653 9.3).
-      if (phase == Phase.REPLY_PENDING && (reason == null || isRefused())) {
-        writeReply(page);
-      }
-      if (phase != Phase.ENDED) {
-        if (reason != null) {
-          if (hasClockStepped && phase == Phase.STREAMING) {
-            Status missing = new Status(StatusCode.DATA_MISSING, reason);
-            filledBytes =
-                encoderFor(baseTime.millis(), true).writeNotice(page, filledBytes, missing);
-          }
-          end(page, new Status(StatusCode.QUERY_TERMINATED, reason));
-        } else {
-          writeChanges(page);
+      Termination requested = termination.get();
+      if (phase == Phase.REFUSAL_PENDING) {
+        phase = Phase.REFUSED;
+        filledBytes = encoderFor(baseTime.millis(), false).writeRefusal(page, 0, status);
+      } else if (!hasEnded() && requested != null) {
+        writeTermination(page, requested);
+      } else if (!hasEnded()) {
+        if (phase == Phase.REPLY_PENDING) {
+          writeReply(page);
         }
+        writeChanges(page);
       }
     } catch (StoreException e) {
       LOG.error(
@@ -193,8 +216,7 @@ public final class ActiveAnswer implements AutoCloseable {
       service.reportStoreFailure(e);
     } catch (RuntimeException e) {
       LOG.error(
-          "event=answer_fault internal error; terminating an active leasequery; report a" + " bug",
-          e);
+          "event=answer_fault internal error; terminating an active leasequery; report a bug", e);
       end(page, new Status(StatusCode.QUERY_TERMINATED, "internal server error"));
     }
     return filledBytes;
@@ -216,11 +238,7 @@ public final class ActiveAnswer implements AutoCloseable {
   private void writeReply(byte[] page) {
     phase = Phase.STREAMING;
     Status catchUpStatus = catchUp.statusToSend();
-    if (plan instanceof AnswerPlan.Refuse refuse) {
-      status = refuse.status();
-      phase = Phase.ENDED;
-      filledBytes = encoderFor(baseTime.millis(), false).writeRefusal(page, filledBytes, status);
-    } else if (catchUpStatus != null) { // the stream continues despite the status
+    if (catchUpStatus != null) { // the stream continues despite the status
       filledBytes =
           encoderFor(baseTime.millis(), true).writeRefusal(page, filledBytes, catchUpStatus);
       catchUp.onStatusSent();
@@ -230,9 +248,18 @@ public final class ActiveAnswer implements AutoCloseable {
     replyBytes = filledBytes;
   }
 
+  private void writeTermination(byte[] page, Termination requested) {
+    if (requested.isDataMissing() && phase == Phase.STREAMING) {
+      Status missing = new Status(StatusCode.DATA_MISSING, requested.reason());
+      filledBytes = encoderFor(baseTime.millis(), true).writeNotice(page, filledBytes, missing);
+    }
+    end(page, new Status(StatusCode.QUERY_TERMINATED, requested.reason()));
+  }
+
   private void end(byte[] page, Status reason) {
+    // An error before the first message belongs in the REPLY (RFC 7653 9.3).
     boolean hasReplied = phase != Phase.REPLY_PENDING;
-    phase = Phase.ENDED;
+    phase = Phase.TERMINATED;
     status = reason;
     if (page.length - filledBytes < ReplyEncoder.STATUS_FRAME_SIZE_MAX) {
       // drop the page's data; the requestor gets it again when it resumes from base-time
@@ -387,21 +414,24 @@ public final class ActiveAnswer implements AutoCloseable {
 
   /** Returns true if the caller should fill another page immediately. */
   public boolean hasMore() {
-    return phase == Phase.REPLY_PENDING
-        || (phase == Phase.STREAMING
-            && (isReporting() || endReason != null || !catchUp.isFinished() || !pending.isEmpty()));
+    return switch (phase) {
+      case REPLY_PENDING, REFUSAL_PENDING -> true;
+      case STREAMING ->
+          isReporting() || termination.get() != null || !catchUp.isFinished() || !pending.isEmpty();
+      case REFUSED, TERMINATED -> false;
+    };
   }
 
   /** Returns true once the last message is written; the connection must then be closed. */
   public boolean hasEnded() {
-    return phase == Phase.ENDED;
+    return phase == Phase.REFUSED || phase == Phase.TERMINATED;
   }
 
   public boolean isRefused() {
-    return plan instanceof AnswerPlan.Refuse;
+    return phase == Phase.REFUSAL_PENDING || phase == Phase.REFUSED;
   }
 
-  /** Returns the final status; Success until the answer has ended. */
+  /** Returns the final status; Success until the query is refused or terminated. */
   public Status status() {
     return status;
   }
