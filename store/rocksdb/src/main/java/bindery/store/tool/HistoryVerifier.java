@@ -62,7 +62,7 @@ final class HistoryVerifier {
     int indexed = 0;
     try {
       HistoryEntry entry = decodeFully(row);
-      searchIndex.expect(key, entry);
+      searchIndex.verify(key, entry);
       for (byte[] index : entry.indexKeys(key)) {
         if (indexes.has(ColumnFamily.HISTORY, index)) {
           indexed++;

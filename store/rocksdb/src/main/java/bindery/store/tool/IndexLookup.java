@@ -4,9 +4,11 @@ import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
+import bindery.store.row.SearchIndexKeys;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Checks for a verification whether an index without values has a row. */
 final class IndexLookup {
@@ -29,9 +31,14 @@ final class IndexLookup {
         List.of(ColumnFamily.CLIENT, ColumnFamily.REMOTE, ColumnFamily.EXPIRY)) {
       lookup.assumed.put(family, new KeyChecksum(family, List.of(KeyRange.ALL)));
     }
-    lookup.assumed.put(
-        ColumnFamily.HISTORY, new KeyChecksum(ColumnFamily.HISTORY, HistoryKeys.INDEXES));
+    List<KeyRange> inHistory =
+        Stream.concat(HistoryKeys.INDEXES.stream(), SearchIndexKeys.RANGES.stream()).toList();
+    lookup.assumed.put(ColumnFamily.HISTORY, new KeyChecksum(ColumnFamily.HISTORY, inHistory));
     return lookup;
+  }
+
+  boolean isExact() {
+    return assumed.isEmpty();
   }
 
   boolean has(ColumnFamily family, byte[] key) {

@@ -23,8 +23,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that the search index has exactly the rows that the bindings and history records need.
  * While the job that fills it is running, the rows ahead of its cursor may be missing.
- *
- * <p>It looks up rows only if their {@link KeyChecksum} is wrong.
  */
 final class SearchIndexVerifier {
   private final PinnedSnapshot pinned;
@@ -32,45 +30,50 @@ final class SearchIndexVerifier {
   private final VerificationErrors errors;
   private final boolean isIndexed;
   private final @Nullable Job job;
-  private final KeyChecksum checksum =
-      new KeyChecksum(ColumnFamily.HISTORY, SearchIndexKeys.RANGES);
+  private final IndexLookup indexes;
 
   /** Verifies a snapshot that the caller holds. */
-  SearchIndexVerifier(PinnedSnapshot pinned, VerificationErrors errors) {
+  SearchIndexVerifier(PinnedSnapshot pinned, VerificationErrors errors, IndexLookup indexes) {
     this.pinned = pinned;
     this.errors = errors;
+    this.indexes = indexes;
     reader = pinned.reader();
     isIndexed = reader.rules().indexesSearchKeys();
     job = new PendingJobs(reader).find(Job::hasIndexing).orElse(null);
   }
 
-  /** Takes a binding. Call it for each before {@link #verify}. */
-  void expect(BindingRecord binding) {
+  /** Reports a binding that lacks one of its rows. */
+  void verify(BindingRecord binding) {
     if (isIndexed) {
-      expect(SearchIndexKeys.ofBinding(binding));
+      verify(ColumnFamily.BINDING, binding.key().toBytes(), SearchIndexKeys.ofBinding(binding));
     }
   }
 
-  /** Takes a history record. Call it for each before {@link #verify}. */
-  void expect(byte[] key, HistoryEntry record) {
+  /** Reports a history record that lacks one of its rows. */
+  void verify(byte[] key, HistoryEntry record) {
     if (isIndexed) {
-      expect(record.searchKeys(key));
+      verify(ColumnFamily.HISTORY, key, record.searchKeys(key));
     }
   }
 
-  private void expect(List<byte[]> keys) {
-    keys.forEach(checksum::expect);
+  private void verify(ColumnFamily family, byte[] key, List<byte[]> indexKeys) {
+    boolean mayLackRows = awaitsJob(family, key);
+    boolean isComplete = true;
+    for (byte[] index : indexKeys) {
+      if (!mayLackRows || reader.get(ColumnFamily.HISTORY, index) != null) {
+        isComplete &= indexes.has(ColumnFamily.HISTORY, index);
+      }
+    }
+    if (!isComplete) {
+      errors.add(family.label() + " row " + Bytes.wrap(key) + ": missing from the search index");
+    }
   }
 
-  void verify() {
-    if (checksum.matches(pinned)) {
-      return;
-    }
-    reportStrayRows(SearchIndexKeys.BINDING_ROWS, ColumnFamily.BINDING, this::bindingKeyOf);
-    reportStrayRows(SearchIndexKeys.RECORD_ROWS, ColumnFamily.HISTORY, HistoryKeys::recordOf);
-    if (isIndexed) {
-      reportMissingRows(ColumnFamily.BINDING, KeyRange.ALL);
-      reportMissingRows(ColumnFamily.HISTORY, HistoryKeys.RECORDS);
+  /** Reports the rows that nothing needs. An optimistic lookup finds them by its checksum. */
+  void reportStrayRows() {
+    if (indexes.isExact()) {
+      reportStrayRows(SearchIndexKeys.BINDING_ROWS, ColumnFamily.BINDING, this::bindingKeyOf);
+      reportStrayRows(SearchIndexKeys.RECORD_ROWS, ColumnFamily.HISTORY, HistoryKeys::recordOf);
     }
   }
 
@@ -98,28 +101,6 @@ final class SearchIndexVerifier {
 
   private void addStray(byte[] key, String fault) {
     errors.add("search index row " + Bytes.wrap(key) + ": " + fault);
-  }
-
-  private void reportMissingRows(ColumnFamily family, KeyRange range) {
-    try (RangeScan scan = RangeScan.scanAll(pinned, family, range)) {
-      while (scan.next() && !awaitsJob(family, scan.copyKey())) {
-        byte[] key = scan.copyKey();
-        if (isMissingRow(family, key, scan.copyValue())) {
-          errors.add(
-              family.label() + " row " + Bytes.wrap(key) + ": missing from the search index");
-        }
-      }
-    }
-  }
-
-  private boolean isMissingRow(ColumnFamily family, byte[] key, byte[] row) {
-    List<byte[]> keys;
-    try {
-      keys = keysOf(family, key, row);
-    } catch (StoreException e) {
-      return false; // the first pass has reported the unreadable row
-    }
-    return keys.stream().anyMatch(index -> reader.get(ColumnFamily.HISTORY, index) == null);
   }
 
   private boolean awaitsJob(ColumnFamily family, byte[] key) {

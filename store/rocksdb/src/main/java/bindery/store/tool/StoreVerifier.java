@@ -64,7 +64,7 @@ public final class StoreVerifier {
     // time later than now.
     latestPurge = HistoryCoverage.lastGapEnd(pinned.reader()) == 0 ? now : Long.MAX_VALUE;
     reader = pinned.reader();
-    searchIndex = new SearchIndexVerifier(pinned, errors);
+    searchIndex = new SearchIndexVerifier(pinned, errors, indexes);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class StoreVerifier {
     verifyLinks();
     verifySources();
     HistoryVerifier.verify(pinned, errors, hasher, indexes, searchIndex);
-    searchIndex.verify();
+    searchIndex.reportStrayRows();
     hasher.addCluster(reader);
     return new Report(revision, bindings, leases, errors.messages(), hasher.finish());
   }
@@ -171,7 +171,7 @@ public final class StoreVerifier {
       verifyLease(binding, lease);
     }
     verifyScheduledExpiry(binding);
-    searchIndex.expect(binding);
+    searchIndex.verify(binding);
   }
 
   private void verifyRelays(BindingRecord binding, int format) {
