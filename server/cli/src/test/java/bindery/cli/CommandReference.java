@@ -8,6 +8,7 @@ import bindery.node.config.NodeSettings;
 import bindery.node.config.Setting;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -63,6 +64,7 @@ final class CommandReference {
   static Stream<OptionSpec> options(CommandLine command) {
     boolean isNode = name(command).equals(NODE);
     return command.getCommandSpec().options().stream()
+        .sorted(Comparator.comparingInt(OptionSpec::order))
         .filter(option -> !option.hidden() && !option.usageHelp() && !option.versionHelp())
         .filter(option -> !(isNode && SETTING_FLAGS.contains(option.longestName())));
   }

@@ -34,14 +34,19 @@ abstract class SearchCommand extends LookupCommand {
 
   private final Map<SearchField, OptionSpec> textOptions = new EnumMap<>(SearchField.class);
 
+  // The order makes the manual list these options after the identifiers.
   @Option(
       names = "--limit",
+      order = 1,
       paramLabel = "N",
       defaultValue = "1000",
       description = "Maximum number of results, up to 10000. Default: ${DEFAULT-VALUE}.")
   private int limit;
 
-  @Option(names = "--verbose", description = "Lists every way in which the value was read.")
+  @Option(
+      names = "--verbose",
+      order = 2,
+      description = "Lists every way in which the value was read.")
   private boolean isVerbose;
 
   SearchCommand(Invocation invocation) {
