@@ -37,7 +37,8 @@ final class LinkImportTest {
         List.of(Ipv6Prefix.parse("2001:db8:" + Integer.toHexString(subnet) + "::/64")),
         List.of(),
         List.of(),
-        List.of((long) subnet));
+        List.of((long) subnet),
+        List.of());
   }
 
   /** Returns the node's servers, with an action between a plan and its changes. */
@@ -69,18 +70,20 @@ final class LinkImportTest {
       LinkClient client = new LinkClient(servers, Duration.ofSeconds(60));
       FutureTask<LinkImporter.Result> east =
           new FutureTask<>(
-              () -> new LinkImporter(client, line -> {}).apply(List.of(link("east/1", 1)), "east"));
+              () ->
+                  new LinkImporter(client, line -> {})
+                      .apply(List.of(link("east/1", 1)), true, "east"));
       List<KeaLink> westLinks = List.of(link("west/1", 1), link("west/2", 2));
       try (ServerList slow = beforeChanges(node, east)) {
         LinkImporter west =
             new LinkImporter(new LinkClient(slow, Duration.ofSeconds(60)), line -> {});
 
-        assertThat(west.apply(westLinks, "west").deleted()).containsExactly("west/1");
+        assertThat(west.apply(westLinks, true, "west").deleted()).containsExactly("west/1");
         assertThat(east.get().added()).containsExactly("east/1");
         List<Link> merged = client.list().getLinksList();
         assertThat(merged).extracting(Link::getName).containsExactly("east/1", "west/2");
         assertThat(merged).extracting(Link::getSubnetsCount).containsExactly(2, 1);
-        assertThat(west.apply(westLinks, "west").hasChanges()).isFalse();
+        assertThat(west.apply(westLinks, true, "west").hasChanges()).isFalse();
 
         Link shared = merged.get(0);
         var unused = client.put(shared.toBuilder().removeSubnets(1).build(), OptionalLong.empty());
@@ -88,7 +91,7 @@ final class LinkImportTest {
             client.put(
                 shared.toBuilder().setName("west/1").removeSubnets(0).build(),
                 OptionalLong.empty());
-        assertThat(west.apply(westLinks, "west").hasChanges()).isFalse();
+        assertThat(west.apply(westLinks, true, "west").hasChanges()).isFalse();
       }
     }
   }
@@ -106,7 +109,8 @@ final class LinkImportTest {
         ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
       LinkClient client = new LinkClient(servers, Duration.ofSeconds(60));
 
-      LinkImporter.Result result = new LinkImporter(client, messages::add).apply(links, "kea");
+      LinkImporter.Result result =
+          new LinkImporter(client, messages::add).apply(links, true, "kea");
 
       assertThat(result.summary()).isEqualTo("9999 new, 0 changed, 0 unchanged, 1 refused");
       assertThat(messages).isEmpty();
@@ -128,14 +132,15 @@ final class LinkImportTest {
           List.of(link("kea/1", 1), link("no name", 2), link("x".repeat(200), 3));
 
       assertThatThrownBy(
-              () -> LinkImporter.atomic(client, messages::add).apply(partlyInvalid, "kea"))
+              () -> LinkImporter.atomic(client, messages::add).apply(partlyInvalid, true, "kea"))
           .isInstanceOf(ApiException.class)
           .hasMessageContaining("link no name: ")
           .hasMessageContaining("; link xxx");
       assertThat(messages).isEmpty();
       assertThat(client.list().getLinksList()).isEmpty();
 
-      LinkImporter.Result outcome = LinkImporter.atomic(client, messages::add).apply(links, "kea");
+      LinkImporter.Result outcome =
+          LinkImporter.atomic(client, messages::add).apply(links, true, "kea");
       assertThat(outcome.summary()).isEqualTo("500 new, 0 changed, 0 unchanged");
 
       // Renumbered: each subnet id now belongs to another link.
@@ -148,11 +153,16 @@ final class LinkImportTest {
                           links.get(i - 1).prefixes(),
                           List.of(),
                           List.of(),
-                          List.of(i - 1L)))
+                          List.of(i - 1L),
+                          List.of()))
               .toList();
-      assertThat(LinkImporter.atomic(client, messages::add).apply(renumbered, "kea").refused())
+      assertThat(
+              LinkImporter.atomic(client, messages::add).apply(renumbered, true, "kea").refused())
           .isEmpty();
-      assertThat(LinkImporter.atomic(client, messages::add).apply(renumbered, "kea").hasChanges())
+      assertThat(
+              LinkImporter.atomic(client, messages::add)
+                  .apply(renumbered, true, "kea")
+                  .hasChanges())
           .isFalse();
       assertThat(client.list().getLinksList())
           .filteredOn(stored -> stored.getName().equals("kea/500"))

@@ -47,6 +47,7 @@ final class BindingCounter implements AutoCloseable {
   CensusCache.Count fresh(ScanPacer pacer, Consumer<CensusCache.Count> onCounted) {
     return pacer.withPermit(
         scans,
+        /* isScan= */ true,
         () -> {
           CensusCache.Count count = cache.refresh(() -> count(pacer));
           onCounted.accept(count);
@@ -115,7 +116,7 @@ final class BindingCounter implements AutoCloseable {
   }
 
   private CensusCache.Count countWithPermit(ScanPacer pacer) {
-    return pacer.withPermit(scans, () -> count(pacer));
+    return pacer.withPermit(scans, /* isScan= */ true, () -> count(pacer));
   }
 
   private CensusCache.Count count(ScanPacer pacer) {

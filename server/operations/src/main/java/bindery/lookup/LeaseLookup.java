@@ -343,12 +343,10 @@ public final class LeaseLookup implements AutoCloseable {
 
   private HistoryReport.Result readHistory(
       LeaseHistoryRequest request, LeaseSearch search, ScanPacer pacer) {
-    return pacer.withPermitOnDemand(
+    return pacer.withPermit(
         limits.scans,
+        search.needsHistoryScan(),
         () -> {
-          if (search.needsHistoryScan()) {
-            pacer.beginScan();
-          }
           try (LookupSnapshot snapshot = LookupSnapshot.openTimed(context)) {
             snapshot.view().setTimelineMemory(pacer::reserveMemory);
             HistoryReport report = new HistoryReport(snapshot);
@@ -381,12 +379,10 @@ public final class LeaseLookup implements AutoCloseable {
   @CanIgnoreReturnValue
   private <T> T read(
       Semaphore permits, boolean isScan, ScanPacer pacer, Function<LookupSnapshot, T> reader) {
-    return pacer.withPermitOnDemand(
+    return pacer.withPermit(
         permits,
+        isScan,
         () -> {
-          if (isScan) {
-            pacer.beginScan();
-          }
           try (LookupSnapshot snapshot = LookupSnapshot.open(context)) {
             return reader.apply(snapshot);
           }

@@ -147,23 +147,16 @@ final class ScanPacer {
     }
   }
 
-  /** Runs a task that scans, while it holds one of the permits. */
-  <T> T withPermit(Semaphore permits, Supplier<T> task) {
-    return withPermitOnDemand(
-        permits,
-        () -> {
-          beginScan();
-          return task.get();
-        });
-  }
-
   /**
-   * Runs a task that needs one of the permits only once it calls {@link #beginScan}, or has read
-   * many rows. Tasks must not be nested.
+   * Runs a task that may need one of the permits. A scan waits for it first. Any other task waits
+   * only once it calls {@link #beginScan}, or has read many rows. Tasks must not be nested.
    */
-  <T> T withPermitOnDemand(Semaphore permits, Supplier<T> task) {
+  <T> T withPermit(Semaphore permits, boolean isScan, Supplier<T> task) {
     taskPermits = permits;
     try {
+      if (isScan) {
+        beginScan();
+      }
       return task.get();
     } finally {
       taskPermits = null;

@@ -89,16 +89,18 @@ final class ScanPacerTest {
     pacer.reserveMemory(LookupLimits.LARGE_RESULT_BYTES);
     isCancelled = true; // fails a wait
 
-    assertThat(pacer.withPermit(new Semaphore(0), () -> "ran")).isEqualTo("ran");
+    assertThat(pacer.withPermit(new Semaphore(0), /* isScan= */ true, () -> "ran"))
+        .isEqualTo("ran");
   }
 
   @Test
-  void withPermitOnDemand_takesThePermitOnlyForManyRows() {
+  void withPermit_withoutAScan_takesThePermitOnlyForManyRows() {
     Semaphore permits = new Semaphore(1);
 
     int left =
-        pacer.withPermitOnDemand(
+        pacer.withPermit(
             permits,
+            /* isScan= */ false,
             () -> {
               scan(ScanPacer.ROWS_WITHOUT_PERMIT);
               assertThat(permits.availablePermits()).isOne();

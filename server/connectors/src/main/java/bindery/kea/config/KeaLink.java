@@ -29,14 +29,4 @@ public record KeaLink(
     subnetIds = List.copyOf(subnetIds);
     interfaceIds = List.copyOf(interfaceIds);
   }
-
-  /** Creates a link that Kea chooses only by address. */
-  public KeaLink(
-      String name,
-      List<Ipv6Prefix> prefixes,
-      List<Ipv6Prefix> pools,
-      List<Ipv6Address> relays,
-      List<Long> subnetIds) {
-    this(name, prefixes, pools, relays, subnetIds, List.of());
-  }
 }

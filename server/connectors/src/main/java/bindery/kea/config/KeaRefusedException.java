@@ -19,11 +19,6 @@ public final class KeaRefusedException extends IOException {
     this(-1, message);
   }
 
-  public KeaRefusedException(String message, Throwable cause) {
-    super(message, cause);
-    result = -1;
-  }
-
   public boolean isPermanent() {
     return result == UNSUPPORTED || result == FORBIDDEN;
   }

@@ -160,17 +160,12 @@ public final class LinkImporter {
   /**
    * Updates the cluster's links to match the given ones.
    *
+   * @param isComplete false if the server may have more links, so that nothing is removed
    * @param source the source name of this Kea server
    * @throws ApiException if a call fails, or is refused for a reason that is not specific to one
    *     link
    */
-  public Result apply(List<KeaLink> links, String source)
-      throws ApiException, InterruptedException {
-    return apply(links, true, source);
-  }
-
-  /** Removes nothing unless {@code isComplete} says that these are all links of the server. */
-  Result apply(List<KeaLink> links, boolean isComplete, String source)
+  public Result apply(List<KeaLink> links, boolean isComplete, String source)
       throws ApiException, InterruptedException {
     ImportRun run = new ImportRun(links, isComplete, source);
     run.replan();

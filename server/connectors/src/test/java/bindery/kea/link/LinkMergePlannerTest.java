@@ -89,7 +89,8 @@ final class LinkMergePlannerTest {
         words(prefixes).map(Ipv6Prefix::parse).toList(),
         List.of(),
         words(relays).map(Ipv6Address::parse).toList(),
-        List.of(subnetIds));
+        List.of(subnetIds),
+        List.of());
   }
 
   private static Stream<String> words(String text) {
@@ -402,7 +403,8 @@ final class LinkMergePlannerTest {
                   Stream.concat(first.prefixes().stream(), more.prefixes().stream()).toList(),
                   List.of(),
                   List.of(),
-                  Stream.concat(first.subnetIds().stream(), more.subnetIds().stream()).toList()));
+                  Stream.concat(first.subnetIds().stream(), more.subnetIds().stream()).toList(),
+                  List.of()));
     }
     return links.values().toArray(new KeaLink[0]);
   }

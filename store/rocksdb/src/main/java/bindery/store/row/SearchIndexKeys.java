@@ -5,6 +5,8 @@ import bindery.model.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -57,24 +59,15 @@ public final class SearchIndexKeys {
 
   private static List<byte[]> keys(
       KeyRange range, Function<IndexedField, List<Bytes>> values, byte[] target) {
-    List<byte[]> keys = new ArrayList<>();
+    // A value can repeat, as a MAC address does, and different values can have the same term.
+    Set<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
     for (IndexedField field : FIELDS) {
       List<Bytes> ofField = values.apply(field);
       for (int i = 0; i < ofField.size(); i++) {
-        // Most clients have the same MAC address in several places, and one host name.
-        if (i == 0 || !ofField.get(i).equals(ofField.get(i - 1))) {
-          keys.add(key(range, field.term(ofField.get(i)), target));
-        }
+        keys.add(key(range, field.term(ofField.get(i)), target));
       }
     }
-    keys.sort(Arrays::compareUnsigned);
-    List<byte[]> distinct = new ArrayList<>(keys.size());
-    for (int i = 0; i < keys.size(); i++) {
-      if (i == 0 || !Arrays.equals(keys.get(i), keys.get(i - 1))) {
-        distinct.add(keys.get(i));
-      }
-    }
-    return distinct;
+    return new ArrayList<>(keys);
   }
 
   private static byte[] key(KeyRange range, SearchTerm term, byte[] target) {

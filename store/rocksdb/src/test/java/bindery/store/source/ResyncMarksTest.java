@@ -279,7 +279,7 @@ final class ResyncMarksTest {
     ApplyFixture.Feed other = store.feed("other", "a");
     resyncWithoutLeases(other);
     forgetLeaseCounts(store);
-    byte[] withoutSource = LeaseRow.boundTo(new BindingKey(0, StoreSamples.client(3))).encode();
+    byte[] withoutSource = LeaseRow.boundTo(new BindingKey(0, StoreSamples.client(3)), 0).encode();
     store.writeRows(
         (rows, batch) -> batch.put(ColumnFamily.LEASE, Keys.lease(0, lease(3)), withoutSource));
     assertThat(sourceInRow(store, 3)).isZero();
