@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -35,6 +36,21 @@ final class ProblemTypeTest {
             "bindery.admin.health.HealthCheck",
             "bindery.admin.health.SourceWarning",
             "bindery.feeder.FindingSender");
+  }
+
+  @Test
+  void reference_statesTheImpactOfEachProblem() throws Exception {
+    String page = Files.readString(Checkout.file("docs", "reference", "status.md"));
+
+    for (ProblemType problem : nodeProblems()) {
+      // The page has the condition if the occurrences differ.
+      String cell = problem.impact().canCostRoutes() ? "yes|only while" : "no|only with";
+      assertRow(page, problem, cell);
+    }
+    for (ProblemType warning : sourceWarnings()) {
+      String cell = warning.impact().name().toLowerCase(Locale.ROOT);
+      assertRow(page, warning, cell);
+    }
   }
 
   @Test
@@ -115,6 +131,14 @@ final class ProblemTypeTest {
           .as("the alerts that inhibit %s in alertmanager.yaml", name)
           .hasSameElementsAs(problem.alert().inhibitedBy());
     }
+  }
+
+  private static void assertRow(String page, ProblemType problem, String cell) {
+    Pattern row =
+        Pattern.compile("(?m)^\\| \\[`" + problem.name() + "`]\\S+ \\| (" + cell + ")\\b");
+    assertThat(row.matcher(page).find())
+        .as("status.md has a row for %s whose second cell is: %s", problem.name(), cell)
+        .isTrue();
   }
 
   /** Returns the problems that {@code bindery health} can list. */
