@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,24 @@ final class SourceConventionsTest {
                 .filter(f -> read(f).contains("MapMode")))
         .as("a page fault on a stalled disk stops the whole JVM at its next safepoint")
         .isEmpty();
+  }
+
+  @Test
+  void nodeOptions_areEachRead() throws IOException {
+    Pattern declaration = Pattern.compile("static final Setting<.*> ([A-Z_]+) =");
+    Pattern reading = Pattern.compile("\\.(?:get|find|list)\\(\\s*(\\w+Settings\\.[A-Z_]+)\\)");
+    List<String> declared = new ArrayList<>();
+    List<String> used = new ArrayList<>();
+    for (Path file : Checkout.javaSources("main")) {
+      String source = read(file);
+      String prefix = file.getFileName().toString().replace("java", "");
+      declaration.matcher(source).results().forEach(each -> declared.add(prefix + each.group(1)));
+      reading.matcher(source).results().forEach(each -> used.add(each.group(1)));
+    }
+    declared.removeAll(used);
+
+    // Older files have the option join.
+    assertThat(declared).as("the options without an effect").containsExactly("NodeSettings.JOIN");
   }
 
   @Test

@@ -3,6 +3,7 @@ package bindery.base;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.Checkout;
 import bindery.FreePorts;
 import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
@@ -39,6 +40,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,6 +71,18 @@ final class BackgroundTasksTest {
           """
               .split("\\s+"));
 
+  private static final Set<String> TAILER_TASKS =
+      Set.of("feed-progress", "kea-links", "kea-probe", "source-changes");
+
+  // Only other programs run these, or a node in a state or with a Kea that this test lacks.
+  private static final Set<String> OTHER_TASKS =
+      Set.of(
+          """
+          check-owner feed-ping feed-timeout kea-lease-file last-session monitor-routes
+          progress-line progress-log raft-stop-check row-findings watchdog
+          """
+              .split("\\s+"));
+
   private final Consumer<String> original = BackgroundRunner.beforeRun;
   private final String leasequery = FreePorts.nextAddress();
   @AutoClose private final CapturedLog log = CapturedLog.of("bindery");
@@ -86,6 +100,19 @@ final class BackgroundTasksTest {
   void restore() {
     BackgroundRunner.beforeRun = original;
     SLF4JBridgeHandler.uninstall();
+  }
+
+  @Test
+  void everyRepeatedTask_isListed() throws IOException {
+    Pattern task = Pattern.compile("(?:\\.repeat\\w*|new Step)\\(\\s*\"([a-z-]+)\"");
+    Set<String> unlisted = new HashSet<>();
+    for (Path file : Checkout.javaSources("main")) {
+      task.matcher(Files.readString(file)).results().forEach(each -> unlisted.add(each.group(1)));
+    }
+    assertThat(unlisted).contains("housekeeping", "membership");
+    List.of(ROUNDS, TASKS, TAILER_TASKS, OTHER_TASKS).forEach(unlisted::removeAll);
+
+    assertThat(unlisted).as("add a task of a node to TASKS").isEmpty();
   }
 
   @Test
@@ -116,7 +143,6 @@ final class BackgroundTasksTest {
   @Test
   @Tag("slow")
   void tailer_everyTaskThrows_keepsFeedingUntilItsStreamLosesATimer() throws Exception {
-    Set<String> tasks = Set.of("feed-progress", "kea-links", "kea-probe", "source-changes");
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         BackgroundRunner thread = new BackgroundRunner("tailer")) {
@@ -130,9 +156,9 @@ final class BackgroundTasksTest {
       var unused = thread.schedule("tailer", Duration.ZERO, run::run);
       await().atMost(TIMEOUT).until(tailer::isCaughtUp);
 
-      awaitRuns(tasks, /* failing= */ tasks);
-      awaitRuns(tasks, /* failing= */ Set.of());
-      assertThat(tasks).filteredOn(name -> linesWith("task=" + name + " ") == 0).isEmpty();
+      awaitRuns(TAILER_TASKS, /* failing= */ TAILER_TASKS);
+      awaitRuns(TAILER_TASKS, /* failing= */ Set.of());
+      assertThat(TAILER_TASKS).filteredOn(name -> linesWith("task=" + name + " ") == 0).isEmpty();
       assertThat(run).isNotDone();
 
       awaitRuns(Set.of("feed-timeout"), /* failing= */ Set.of("feed-timeout"));
