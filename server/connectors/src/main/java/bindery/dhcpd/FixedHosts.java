@@ -1,6 +1,5 @@
 package bindery.dhcpd;
 
-import bindery.base.DurableFiles;
 import bindery.base.Plural;
 import bindery.base.ProblemType;
 import bindery.base.ProblemType.Impact;
@@ -8,6 +7,7 @@ import bindery.dhcpd.DhcpdConfig.Host;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FindingSender;
+import bindery.feeder.StateFile;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
@@ -17,9 +17,6 @@ import bindery.v1.Finding;
 import bindery.v1.LeaseKind;
 import bindery.v1.LeaseUpdate;
 import com.google.protobuf.ByteString;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,10 +58,12 @@ public final class FixedHosts {
   private static final int NOTE_CHARS_MAX = 900;
   private static final ProblemType FIXED_HOSTS =
       ProblemType.ofFeederCheck("fixed-hosts", Impact.NOTE, ProblemType.OWN_TEXT, /* remedy= */ "");
+  // Enough for DhcpdConfig.LEASES_MAX lines with the longest DUID.
+  private static final int STATE_BYTES_MAX = 64 << 20;
   private static final String NO_ADDRESS = "-";
 
   private final Optional<Path> configFile;
-  private final Optional<Path> stateFile;
+  private final Optional<StateFile> stateFile;
   private Map<String, Holder> leases = Map.of(); // by the text of the address or prefix
   private long cltt;
   private boolean needsNewCltt;
@@ -82,8 +81,11 @@ public final class FixedHosts {
    */
   public FixedHosts(Optional<Path> configFile, Optional<Path> stateFile) {
     this.configFile = configFile;
-    this.stateFile = stateFile.filter(unused -> configFile.isPresent());
-    this.stateFile.filter(Files::exists).ifPresent(this::load);
+    this.stateFile =
+        stateFile
+            .filter(unused -> configFile.isPresent())
+            .map(file -> new StateFile(file, STATE_BYTES_MAX));
+    this.stateFile.ifPresent(this::load);
   }
 
   /** Returns the configuration of the packaged dhcpd, if this is its lease file. */
@@ -279,35 +281,37 @@ public final class FixedHosts {
                         .formatted(
                             lease.getKey(), lease.getValue().client(), lease.getValue().address()))
             .collect(Collectors.joining());
-    try {
-      DurableFiles.write(stateFile.get(), cltt + "\n" + text);
-      isSaved = true;
-    } catch (IOException e) {
-      LOG.warn(
-          "event=position_not_saved cannot save the fixed hosts: {}; feeding continues; check the space and permissions of the position file's directory",
-          e.toString());
-    }
+    isSaved =
+        stateFile
+            .get()
+            .save(
+                cltt + "\n" + text,
+                (path, reason) ->
+                    LOG.warn(
+                        "event=position_not_saved cannot save the fixed hosts: {}; feeding continues; check the space and permissions of the position file's directory",
+                        reason));
   }
 
-  private void load(Path file) {
-    Map<String, Holder> loaded = new TreeMap<>();
-    try (Stream<String> lines = Files.lines(file)) {
-      List<String> content = lines.limit(DhcpdConfig.LEASES_MAX + 1).toList();
-      cltt = Long.parseLong(content.stream().findFirst().orElse(""));
-      for (String line : content.subList(1, content.size())) {
-        String[] fields = line.split(" ", -1);
-        if (fields.length != 3) {
-          throw new IllegalArgumentException("expected three fields on each line");
-        }
-        var unused = toUpdate(fields[0]);
-        loaded.put(fields[0], new Holder(Duid.parse(fields[1]), fields[2]));
+  private void load(StateFile file) {
+    file.load(
+        this::parse,
+        (path, reason) ->
+            LOG.warn(
+                "event=position_unusable cannot read {}: {}; the feeder takes the fixed hosts from dhcpd's configuration",
+                path,
+                reason));
+  }
+
+  private void parse(List<String> lines) {
+    leases = new TreeMap<>();
+    cltt = Long.parseLong(lines.stream().findFirst().orElse(""));
+    for (String line : lines.subList(1, lines.size())) {
+      String[] fields = line.split(" ", -1);
+      if (fields.length != 3) {
+        throw new IllegalArgumentException("expected three fields on each line");
       }
-    } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-      LOG.warn(
-          "event=position_unusable cannot read {}: {}; the feeder takes the fixed hosts from dhcpd's configuration",
-          file,
-          e.getMessage());
+      var unused = toUpdate(fields[0]);
+      leases.put(fields[0], new Holder(Duid.parse(fields[1]), fields[2]));
     }
-    leases = loaded;
   }
 }

@@ -1,5 +1,6 @@
 package bindery.cli.hosts;
 
+import bindery.base.ShellWord;
 import bindery.cli.cert.CertificateKeeper;
 import bindery.cli.node.KeaHaPlugin;
 import bindery.model.HostPort;
@@ -233,7 +234,7 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
     if (!isNewCluster && config.identity().members().size() > 1) {
       steps.add(
           "Add it to the running cluster: bindery member add %1$s %2$s && bindery member promote %1$s"
-              .formatted(host, memberAddress(config).replaceFirst("^\\[.*", "'$0'")));
+              .formatted(host, ShellWord.quote(memberAddress(config))));
     }
     return steps;
   }

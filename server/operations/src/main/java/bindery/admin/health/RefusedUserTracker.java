@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 public final class RefusedUserTracker {
   private static final Logger LOG = LoggerFactory.getLogger(RefusedUserTracker.class);
   private static final Duration NOTE_TIME = Duration.ofMinutes(15);
-  private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
   // A program has made this many attempts over this time, without a longer pause.
   private static final int ATTEMPTS_MIN = 5;
   private static final Duration RETRY_TIME_MIN = Duration.ofMinutes(1);
@@ -46,7 +45,7 @@ public final class RefusedUserTracker {
   private record Key(Port port, Optional<String> user, boolean canCostRoutes) {}
 
   /** The refusals of one user since the last pause. */
-  private record Series(Refusal last, long count, long firstNanos, long lastNanos, long logNanos) {
+  private record Series(Refusal last, long count, long firstNanos, long lastNanos) {
     boolean isPersistent() {
       return count >= ATTEMPTS_MIN && lastNanos - firstNanos >= RETRY_TIME_MIN.toNanos();
     }
@@ -72,19 +71,12 @@ public final class RefusedUserTracker {
     Key key = new Key(refusal.port(), refusal.user(), canCostRoutes);
     Series before = refused.remove(key);
     if (before == null || now - before.lastNanos() > PAUSE_MAX.toNanos()) {
-      before = new Series(refusal, 0, now, now, now - LOG_INTERVAL.toNanos());
+      before = new Series(refusal, 0, now, now);
     }
-    boolean isLogged = now - before.logNanos() >= LOG_INTERVAL.toNanos();
-    Series series =
-        new Series(
-            refusal,
-            before.count() + 1,
-            before.firstNanos(),
-            now,
-            isLogged ? now : before.logNanos());
-    if (isLogged && series.needsAttention()) {
+    Series series = new Series(refusal, before.count() + 1, before.firstNanos(), now);
+    if (series.needsAttention()) {
       LOG.warn("event=local_user_refused {}", refusal.text());
-    } else if (isLogged) {
+    } else {
       LOG.info("event=local_user_refused {}", refusal.text());
     }
     refused.put(key, series);
