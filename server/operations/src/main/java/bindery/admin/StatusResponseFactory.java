@@ -14,6 +14,7 @@ import bindery.model.Bytes;
 import bindery.raft.Replica;
 import bindery.raft.model.ReplicaStatus;
 import bindery.store.StoreView;
+import bindery.store.model.SourceMode;
 import bindery.v1.FeederConnection;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
@@ -138,6 +139,8 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
         SourceStatus.newBuilder()
             .setName(source.getName())
             .setLastItemMillis(source.getLastItemMillis())
+            .setLastLeaseMillis(lastLeaseMillis(source))
+            .setLongRunning(SourceMode.isLongRunning(source))
             .setFed(source.getFed())
             .setPartlyFed(source.getPartlyFed())
             .setAhead(source.getAhead())
@@ -177,6 +180,17 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
               .setSyncOpen(feeder.getSyncOpen()));
     }
     return status.build();
+  }
+
+  // The last item of a source that follows its server is often only a heartbeat.
+  private static long lastLeaseMillis(Source source) {
+    if (!SourceMode.hasFollowingFeeder(source)) {
+      return source.getLastItemMillis();
+    }
+    return 1_000
+        * source.getFeedersList().stream()
+            .mapToLong(Feeder::getLastGrant)
+            .reduce(source.getLastGuestExchange(), Math::max);
   }
 
   private static Role role(ReplicaStatus.Role role) {
