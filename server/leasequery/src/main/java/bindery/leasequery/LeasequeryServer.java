@@ -195,32 +195,10 @@ public final class LeasequeryServer implements AutoCloseable {
    * @param cacheOnlyViews likewise, but for event loops; see {@code BindingStore.cacheOnlyView}
    * @param onStoreFailure called on a scan thread when the store has failed; the affected answer
    *     has ended with QueryTerminated
+   * @param connectionNanos the clock by which connections measure their timeouts
    * @throws IOException if the Java runtime does not support TLS
    */
   public static LeasequeryServer start(
-      LeasequeryPorts ports,
-      LeasequeryOptions options,
-      CompletionStage<?> replayed,
-      ReadBarrier barrier,
-      Supplier<StoreView> views,
-      Supplier<StoreView> cacheOnlyViews,
-      ChangeSource changes,
-      Consumer<StoreException> onStoreFailure)
-      throws IOException {
-    return start(
-        ports,
-        options,
-        replayed,
-        barrier,
-        views,
-        cacheOnlyViews,
-        changes,
-        onStoreFailure,
-        System::nanoTime);
-  }
-
-  /** Starts a server whose connections measure their timeouts with the given clock. */
-  static LeasequeryServer start(
       LeasequeryPorts ports,
       LeasequeryOptions options,
       CompletionStage<?> replayed,

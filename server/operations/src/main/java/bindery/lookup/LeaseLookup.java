@@ -17,11 +17,9 @@ import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -236,13 +234,6 @@ public final class LeaseLookup implements AutoCloseable {
    */
   public BindingCensus census() {
     return counter.local().census();
-  }
-
-  /** Returns the history, which then no longer counts against the limits. */
-  LeaseHistoryResponse history(LeaseHistoryRequest request, LookupCaller caller) {
-    AtomicReference<LeaseHistoryResponse> last = new AtomicReference<>();
-    history(request, caller, last::set);
-    return Objects.requireNonNull(last.get());
   }
 
   /**

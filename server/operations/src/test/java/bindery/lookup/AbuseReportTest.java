@@ -58,13 +58,12 @@ final class AbuseReportTest {
   }
 
   private static LeaseHistoryResponse history(String text, long from, long to) {
-    return fixture.lookup.history(
+    return fixture.history(
         LeaseHistoryRequest.newBuilder()
             .setSearch(FindLeasesRequest.newBuilder().setAny(text))
             .setFrom("@" + (START + from))
             .setTo("@" + (START + to))
-            .build(),
-        LookupFixture.CALLER);
+            .build());
   }
 
   private static List<String> warnings(long from, long to) {

@@ -82,7 +82,7 @@ final class HistoryLookupTest {
   }
 
   private static LeaseHistoryResponse history(LeaseHistoryRequest.Builder request) {
-    return fixture.lookup.history(request.build(), LookupFixture.CALLER);
+    return fixture.history(request.build());
   }
 
   @Test
@@ -101,7 +101,7 @@ final class HistoryLookupTest {
 
       own.feeders.setDisconnected(true);
 
-      LeaseHistoryResponse history = own.lookup.history(request, LookupFixture.CALLER);
+      LeaseHistoryResponse history = own.history(request);
       assertThat(history.getVacantList()).isEmpty();
       assertThat(history.getUnknown(0).getReason()).isEqualTo(UnknownInterval.Reason.NOT_CONFIRMED);
       List<String> warnings = new ArrayList<>();
@@ -264,8 +264,7 @@ final class HistoryLookupTest {
             return own.store.barrier();
           };
 
-      LeaseHistoryResponse history =
-          own.lookup.history(request().setAt("now").build(), LookupFixture.CALLER);
+      LeaseHistoryResponse history = own.history(request().setAt("now").build());
 
       assertThat(history.getTo()).isEqualTo(START + 10);
       assertThat(history.getVacantList()).hasSize(1);

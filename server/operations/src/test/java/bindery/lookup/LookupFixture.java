@@ -14,6 +14,8 @@ import bindery.store.BindingStore;
 import bindery.v1.FeederConnection;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
+import bindery.v1.LeaseHistoryRequest;
+import bindery.v1.LeaseHistoryResponse;
 import bindery.v1.LeasesResponse;
 import bindery.v1.ListRelaysRequest;
 import bindery.v1.ListRelaysResponse;
@@ -145,6 +147,13 @@ final class LookupFixture implements AutoCloseable {
 
   List<String> leases(FindLeasesRequest.Builder request) {
     return find(request).getLeasesList().stream().map(FoundLease::getLease).toList();
+  }
+
+  /** Returns the last response, which follows those with the progress. */
+  LeaseHistoryResponse history(LeaseHistoryRequest request) {
+    List<LeaseHistoryResponse> responses = new ArrayList<>();
+    lookup.history(request, CALLER, responses::add);
+    return responses.get(responses.size() - 1);
   }
 
   ListRelaysResponse listRelays(boolean allowsCached) {

@@ -48,8 +48,7 @@ final class LookupLimitsTest {
   }
 
   private LeaseHistoryResponse history(String address) {
-    return fixture.lookup.history(
-        LeaseHistoryRequest.newBuilder().setAddress(address).build(), LookupFixture.CALLER);
+    return fixture.history(LeaseHistoryRequest.newBuilder().setAddress(address).build());
   }
 
   @Test

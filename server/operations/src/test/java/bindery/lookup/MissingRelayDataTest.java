@@ -72,9 +72,8 @@ final class MissingRelayDataTest {
   }
 
   private LeaseHistoryResponse history(FindLeasesRequest.Builder search, long at) {
-    return fixture.lookup.history(
-        LeaseHistoryRequest.newBuilder().setSearch(search).setAt("@" + at).build(),
-        LookupFixture.CALLER);
+    return fixture.history(
+        LeaseHistoryRequest.newBuilder().setSearch(search).setAt("@" + at).build());
   }
 
   private List<String> warnings(FindLeasesRequest.Builder search) {

@@ -180,7 +180,7 @@ final class PartialSearchTest {
   void history_refusesAPartOrARelay() {
     for (var search : List.of(request().setMatch("fritz"), request().setRelay(RELAY))) {
       LeaseHistoryRequest history = LeaseHistoryRequest.newBuilder().setSearch(search).build();
-      assertThatThrownBy(() -> fixture.lookup.history(history, LookupFixture.CALLER))
+      assertThatThrownBy(() -> fixture.history(history))
           .hasMessageContaining("history needs an exact value");
     }
   }

@@ -51,9 +51,7 @@ final class PastedTextTest {
   }
 
   private static LeaseHistoryResponse history(String text, String at) {
-    return fixture.lookup.history(
-        LeaseHistoryRequest.newBuilder().setSearch(any(text)).setAt(at).build(),
-        LookupFixture.CALLER);
+    return fixture.history(LeaseHistoryRequest.newBuilder().setSearch(any(text)).setAt(at).build());
   }
 
   @ParameterizedTest

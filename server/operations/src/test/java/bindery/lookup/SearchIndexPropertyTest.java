@@ -219,13 +219,12 @@ final class SearchIndexPropertyTest {
   private static List<String> history(
       LookupFixture fixture, FindLeasesRequest.Builder search, long from, long to) {
     LeaseHistoryResponse response =
-        fixture.lookup.history(
+        fixture.history(
             LeaseHistoryRequest.newBuilder()
                 .setSearch(search)
                 .setFrom("@" + from)
                 .setTo("@" + to)
-                .build(),
-            LookupFixture.CALLER);
+                .build());
     return sorted(
         response.getPeriodsList(),
         response.getUnknownList(),

@@ -91,8 +91,7 @@ final class SearchIndexTest {
 
       assertThat(rows).hasValueLessThan(5);
       assertThat(fixture.leases(request).isEmpty()).isEqualTo(!exists);
-      assertThat(fixture.lookup.history(history, LookupFixture.CALLER).getPeriodsCount())
-          .isEqualTo(exists ? 2 : 0);
+      assertThat(fixture.history(history).getPeriodsCount()).isEqualTo(exists ? 2 : 0);
     } finally {
       fixture.limits.scans.release(permits);
       fixture.limits.waiting.release(waiting);

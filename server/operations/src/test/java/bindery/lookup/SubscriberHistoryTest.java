@@ -63,9 +63,8 @@ final class SubscriberHistoryTest {
   }
 
   private static LeaseHistoryResponse history(FindLeasesRequest.Builder search) {
-    return fixture.lookup.history(
-        LeaseHistoryRequest.newBuilder().setSearch(search).setFrom("@" + (START - 5)).build(),
-        LookupFixture.CALLER);
+    return fixture.history(
+        LeaseHistoryRequest.newBuilder().setSearch(search).setFrom("@" + (START - 5)).build());
   }
 
   @ParameterizedTest
@@ -114,19 +113,12 @@ final class SubscriberHistoryTest {
       LeaseHistoryRequest.Builder request =
           LeaseHistoryRequest.newBuilder().setAt("@" + (START + 20));
 
-      assertThat(
-              moved
-                  .lookup
-                  .history(request.setSearch(any(ALICE)).build(), LookupFixture.CALLER)
-                  .getPeriodsList())
+      assertThat(moved.history(request.setSearch(any(ALICE)).build()).getPeriodsList())
           .extracting(period -> period.getLease() + " " + period.getUncertain())
           .containsExactly("2001:db8:a::1 true", "2001:db8:b::1 false");
       assertThat(
               moved
-                  .lookup
-                  .history(
-                      request.clearSearch().setAddress("2001:db8:a::1").build(),
-                      LookupFixture.CALLER)
+                  .history(request.clearSearch().setAddress("2001:db8:a::1").build())
                   .getUnknownList())
           .singleElement()
           .matches(time -> time.getDescription().contains("another link"));

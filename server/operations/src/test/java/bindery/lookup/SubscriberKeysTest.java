@@ -46,9 +46,7 @@ final class SubscriberKeysTest {
           .feed(behindModem("c2").setCltt(QueryStoreFixture.NOW + 9));
       var periods =
           fixture
-              .lookup
-              .history(
-                  LeaseHistoryRequest.newBuilder().setAddress(PREFIX).build(), LookupFixture.CALLER)
+              .history(LeaseHistoryRequest.newBuilder().setAddress(PREFIX).build())
               .getPeriodsList();
 
       assertThat(periods)

@@ -44,11 +44,6 @@ public final class KeaLeaseFileReader implements FeedInput {
     this.bytesTotal = bytesTotal;
   }
 
-  /** Opens the files of a Kea whose configuration is unknown, so binding variables are ignored. */
-  public static FeedInput open(Path base) throws IOException, KeaFormatException {
-    return open(base, RelayVariables.NONE);
-  }
-
   /**
    * Opens a lease file and its cleanup files, and reads their headers.
    *

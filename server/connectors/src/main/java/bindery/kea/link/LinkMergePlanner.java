@@ -114,15 +114,6 @@ public final class LinkMergePlanner {
    *
    * @param isComplete false if the server may have more than {@code links}, so that nothing is
    *     removed for being absent
-   */
-  public static Plan plan(
-      List<KeaLink> links, boolean isComplete, String source, Iterable<Link> stored) {
-    return plan(links, isComplete, source, stored, Set.of(), Set.of());
-  }
-
-  /**
-   * Plans the changes, with exceptions for some stored links.
-   *
    * @param kept the stored links that lose only what moves
    * @param created the stored links that this import has created
    */

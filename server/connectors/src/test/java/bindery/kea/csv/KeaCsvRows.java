@@ -2,6 +2,7 @@ package bindery.kea.csv;
 
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedInput;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -94,7 +95,7 @@ public final class KeaCsvRows {
   /** Reads all entries of a lease file and its cleanup files. */
   static List<FeedEntry> read(Path file) throws IOException, KeaFormatException {
     List<FeedEntry> rows = new ArrayList<>();
-    try (FeedInput reader = KeaLeaseFileReader.open(file)) {
+    try (FeedInput reader = KeaLeaseFileReader.open(file, RelayVariables.NONE)) {
       FeedEntry row = reader.next();
       while (row != null) {
         rows.add(row);

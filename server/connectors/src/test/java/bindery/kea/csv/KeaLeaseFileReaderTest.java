@@ -16,6 +16,7 @@ import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
 import bindery.feeder.FeedInput;
 import bindery.feeder.LineReader;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import bindery.model.Bytes;
 import bindery.v1.EndReason;
@@ -193,7 +194,7 @@ final class KeaLeaseFileReaderTest {
     for (Map.Entry<String, String> cause : causes.entrySet()) {
       Files.writeString(file, cause.getKey(), StandardCharsets.ISO_8859_1);
 
-      assertThatThrownBy(() -> KeaLeaseFileReader.open(file))
+      assertThatThrownBy(() -> KeaLeaseFileReader.open(file, RelayVariables.NONE))
           .hasMessageContaining(cause.getValue());
     }
   }
@@ -454,7 +455,7 @@ final class KeaLeaseFileReaderTest {
   void set_renamedWhileReading_isReadToTheEnd() throws Exception {
     Path base = KeaCsvRows.write(directory.resolve("l.csv"), address(), prefix());
 
-    try (FeedInput reader = KeaLeaseFileReader.open(base)) {
+    try (FeedInput reader = KeaLeaseFileReader.open(base, RelayVariables.NONE)) {
       assertThat(reader.next()).isNotNull();
       Files.move(base, directory.resolve("l.csv.1"));
       assertThat(reader.next()).isNotNull();

@@ -58,7 +58,7 @@ final class LinkMergePlannerTest {
   private List<String> restore(KeaLink deleted, KeaLink other) {
     apply("s", deleted, other);
     stored.remove(deleted.name());
-    return LinkMergePlanner.plan(List.of(deleted), false, "s", List.copyOf(stored.values()))
+    return planChanges(List.of(deleted), false, "s", List.copyOf(stored.values()))
         .changes()
         .stream()
         .map(LinkMergePlanner.Change::name)
@@ -77,7 +77,7 @@ final class LinkMergePlannerTest {
 
   private static List<Link> finalLinks(List<KeaLink> configured, List<Link> existing) {
     Map<String, Link> links = new TreeMap<>();
-    LinkMergePlanner.plan(configured, true, "s", existing)
+    planChanges(configured, true, "s", existing)
         .changes()
         .forEach(change -> links.put(change.link().getName(), change.link()));
     return List.copyOf(links.values());
@@ -102,7 +102,7 @@ final class LinkMergePlannerTest {
   }
 
   private LinkMergePlanner.Plan plan(String source, KeaLink... links) {
-    return LinkMergePlanner.plan(List.of(links), true, source, List.copyOf(stored.values()));
+    return planChanges(List.of(links), true, source, List.copyOf(stored.values()));
   }
 
   private void apply(String source, KeaLink... links) {
@@ -314,9 +314,7 @@ final class LinkMergePlannerTest {
   void plan_relayRemoved_losesItsAliasUnlessTheConfigurationIsIncomplete() {
     apply("a", link("a/1", "2001:db8:1::/64", "2001:db8:9::1", 1L));
     KeaLink later = link("a/1", "2001:db8:1::/64", "", 1L);
-    assertThat(
-            LinkMergePlanner.plan(List.of(later), false, "a", List.copyOf(stored.values()))
-                .changes())
+    assertThat(planChanges(List.of(later), false, "a", List.copyOf(stored.values())).changes())
         .isEmpty();
 
     apply("a", later);
@@ -407,5 +405,10 @@ final class LinkMergePlannerTest {
                   List.of()));
     }
     return links.values().toArray(new KeaLink[0]);
+  }
+
+  private static LinkMergePlanner.Plan planChanges(
+      List<KeaLink> links, boolean isComplete, String source, Iterable<Link> existing) {
+    return LinkMergePlanner.plan(links, isComplete, source, existing, Set.of(), Set.of());
   }
 }

@@ -10,6 +10,7 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeedTracker;
 import bindery.feeder.FeederId;
 import bindery.kea.csv.KeaLeaseFileReader;
+import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.cluster.SimulatedNode;
@@ -46,7 +47,7 @@ final class FileImport {
         new FeedTracker(program, (lines, lease, reason) -> {}, (lines, warning) -> {});
     FeedOptions options = FeedOptions.DEFAULT.withScheduler(program);
     FeederId id = new FeederId(SimulatedNode.SOURCE, "kea-csv-once", program.millis());
-    try (FeedInput input = KeaLeaseFileReader.open(file);
+    try (FeedInput input = KeaLeaseFileReader.open(file, RelayVariables.NONE);
         FeedStream stream =
             FeedStream.open(
                 servers, admit(servers, id, options).asImport(), options, tracker.begin())) {
