@@ -498,9 +498,9 @@ final class HelpDeskIT {
 
   @Test
   void sharedUrl_hasTheTimesOfTheForm() throws Exception {
-    String minute = utc(abuse, "yyyy-MM-dd HH:mm 'UTC'");
+    String minute = "2020-02-03 04:05 UTC";
     search(ADDRESS + " " + minute);
-    tab.awaitText("#timeline-table", ANNA.duid());
+    tab.awaitText("#timeline-status", "From 2020-02-03 04:05:00 to");
     assertThat(timesAfterReload()).isEqualTo(minute + "|");
 
     showTimes("", "");
