@@ -407,6 +407,60 @@ final class HostsCommandTest {
     assertThat(archive("renewal/n3")).doesNotExist();
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "10.0.0.9 | { address: 10.0.0.9, backup: vault }",
+        "kea1: [ | south: [",
+      })
+  void fileLeavesHostButCertificateIsStillUsed_advisesNoRevocation(String before, String after)
+      throws IOException {
+    succeed(DESCRIPTION);
+
+    CommandRun run = succeed(DESCRIPTION.replace(before, after));
+
+    assertThat(run.out()).contains("no longer used");
+    assertThat(run.out() + run.err()).doesNotContain("revoke");
+  }
+
+  @Test
+  void nodeLeavesHostThatStays_namesTheMemberAndItsCertificate() throws IOException {
+    String description = DESCRIPTION.replace("10.0.0.9", "{ address: 10.0.0.9, backup: n3 }");
+    succeed(description);
+
+    assertThat(succeed(description.replace(", n3: 10.0.0.3", "")).err())
+        .contains("bindery member remove n3", "bindery cert revoke n3,");
+  }
+
+  @Test
+  void feederGetsAnotherName_advisesToRemoveThePreviousName() throws IOException {
+    String single = DESCRIPTION.replace("[ kea1 ]", "{ hosts: [ kea1 ], feeder: kea-ha }");
+    String pair = single.replace("[ kea1 ]", "[ kea1, kea2 ]");
+    succeed(single);
+
+    assertThat(succeed(pair).out()).contains("bindery source remove-feeder kea1 kea-ha\n");
+    assertThat(succeed(pair.replace("10.0.0.3", "10.0.0.3, n4: 10.0.0.4")).out())
+        .doesNotContain("remove-feeder");
+    assertThat(succeed(single).out()).contains("bindery source remove-feeder kea1 kea1\n");
+  }
+
+  @Test
+  void archivesOfAnotherCluster_areNeitherReplacedNorDeleted() throws IOException {
+    succeed(DESCRIPTION);
+    String labCa = directory.resolve("lab-ca").toString();
+    cert("ca --cluster lab --dir " + labCa);
+    String lab = "{ cluster: lab, nodes: { n1: 10.9.0.1 } }";
+    Files.writeString(directory.resolve("cluster.yaml"), lab);
+    Map<Path, String> before = allFiles();
+
+    CommandRun run = hosts(lab, "--dir", labCa);
+
+    assertThat(run.err()).contains("belongs to another cluster (expected lab)");
+    assertThat(run.exit()).isEqualTo(1);
+    assertThat(allFiles()).isEqualTo(before);
+  }
+
   @Test
   void caMissingOrOfAnotherCluster_createsNothing() throws IOException {
     succeed(DESCRIPTION);

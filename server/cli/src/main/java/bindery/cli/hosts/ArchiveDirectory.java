@@ -130,7 +130,7 @@ record ArchiveDirectory(Path path) {
     unused.removeAll(paths);
     if (!unused.isEmpty()) {
       steps.add(
-          "Stop any service that has left the host, and revoke its certificate. Delete the files that are no longer used: "
+          "Stop any service that has left the host. Delete the files that are no longer used: "
               + String.join(" ", unused.stream().map(Path::toString).toList()));
     }
     for (Program program : programs) {

@@ -29,6 +29,20 @@ record CertificateReview(
         .toList();
   }
 
+  /** Throws if an archive is another cluster's, because this run would replace or delete it. */
+  void checkCluster() throws CommandException, IOException {
+    String prefix = "bindery:" + description.cluster() + "/";
+    for (String host : archives.hosts()) {
+      List<String> uris = subjects(host).stream().flatMap(each -> each.uris().stream()).toList();
+      if (!uris.isEmpty() && uris.stream().noneMatch(uri -> uri.startsWith(prefix))) {
+        throw new CommandException(
+            ExitCode.ERROR,
+            "%s: belongs to another cluster (expected %s); give each cluster's description its own directory"
+                .formatted(archives.renewal(host), description.cluster()));
+      }
+    }
+  }
+
   /**
    * Throws if a program of an existing installation seems to have a certificate under another name.
    * It would keep using that one, which would never be renewed.
@@ -75,40 +89,51 @@ record CertificateReview(
   }
 
   /**
-   * Warns about each host that has left the description, until its certificates are revoked or have
-   * expired. It then deletes the host's archives. Also warns about other unused certificates that
-   * expire soon.
+   * Returns a warning for each certificate that has left the description and is still valid. For a
+   * host that has left, the warning repeats until its certificates are revoked or have expired. Its
+   * archives are then deleted. Also warns about other unused certificates that expire soon.
    *
-   * @param warnings receives each warning
+   * <p>It reads the previous archives, so call it before they are replaced.
+   *
    * @param log receives a line for each change
    */
-  void review(Consumer<String> warnings, Consumer<String> log) throws IOException {
+  List<String> review(Consumer<String> log) throws IOException {
+    List<String> warnings = new ArrayList<>();
     List<CertificatePrincipal> unused = unused();
     Set<CertificatePrincipal> reported = new HashSet<>();
     Set<String> described = description.hosts().keySet();
     for (String host : archives.hosts()) {
-      if (described.contains(host)) {
-        continue;
-      }
-      Set<String> names = certificateNames(host);
+      List<String> names = subjects(host).stream().map(CertificateSubject::commonName).toList();
       List<CertificatePrincipal> valid =
           unused.stream().filter(principal -> names.contains(principal.name())).toList();
-      if (valid.isEmpty()) {
+      reported.addAll(valid);
+      if (described.contains(host)) {
+        valid.forEach(principal -> warnings.add(describeUnused(host, principal)));
+      } else if (valid.isEmpty()) {
         archives.delete(host);
         log.accept("deleted the archives of %s, which has left the description".formatted(host));
       } else {
-        warnings.accept(describeDeparture(host, valid));
-        reported.addAll(valid);
+        warnings.add(describeDeparture(host, valid));
       }
     }
     for (CertificatePrincipal principal : unused) {
       String name = principal.name();
       if (!reported.contains(principal) && CertificateKeeper.isDue(certificates.expiry(name))) {
-        warnings.accept(
+        warnings.add(
             "the certificate for %s expires on %s, and is in no archive. If it is in use, run bindery cert renew %s, and copy it to its host"
                 .formatted(principal, certificates.expiry(name), name));
       }
     }
+    return warnings;
+  }
+
+  private static String describeUnused(String host, CertificatePrincipal principal) {
+    return "the certificate for %s has left the description, but still has access. Follow the steps for %s%s. Then run bindery cert revoke %s, and repeat this command"
+        .formatted(
+            principal,
+            host,
+            principal.role() == Role.NODE ? ", and run bindery member remove " + host : "",
+            principal.name());
   }
 
   private static String describeDeparture(String host, List<CertificatePrincipal> principals) {
@@ -127,8 +152,8 @@ record CertificateReview(
             String.join(" ", principals.stream().map(CertificatePrincipal::name).toList()));
   }
 
-  private Set<String> certificateNames(String host) throws IOException {
-    Set<String> names = new HashSet<>();
+  private List<CertificateSubject> subjects(String host) throws IOException {
+    List<CertificateSubject> subjects = new ArrayList<>();
     for (String text : HostArchive.read(archives.renewal(host)).values()) {
       if (text.contains("-----BEGIN CERTIFICATE-----")) {
         try {
@@ -136,12 +161,12 @@ record CertificateReview(
               (X509Certificate)
                   CertificateFactory.getInstance("X.509")
                       .generateCertificate(new ByteArrayInputStream(text.getBytes(UTF_8)));
-          names.add(CertificateSubject.of(certificate).commonName());
+          subjects.add(CertificateSubject.of(certificate));
         } catch (CertificateException e) {
           throw new IOException(archives.renewal(host) + ": damaged certificate; move it away", e);
         }
       }
     }
-    return names;
+    return subjects;
   }
 }

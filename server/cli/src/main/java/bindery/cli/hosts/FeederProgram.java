@@ -36,6 +36,7 @@ record FeederProgram(
     Optional<HostPort> metrics)
     implements Program {
   private static final String HTTP = "BINDERY_HTTP";
+  private static final String FEEDER = "BINDERY_FEEDER";
 
   /** The packaged feeder services. */
   enum Kind {
@@ -101,7 +102,7 @@ record FeederProgram(
     String certificate = host.get("certificate").name(isNode ? hostName + "-feeder" : hostName);
     EnvironmentFile environment = new EnvironmentFile(nodes, certificate);
     if (isShared) {
-      environment.set("BINDERY_FEEDER", certificate);
+      environment.set(FEEDER, certificate);
     }
     environment.setAll(source.get("settings"), kind::command);
     environment.setAll(host.get("settings"), kind::command);
@@ -179,13 +180,33 @@ record FeederProgram(
 
   @Override
   public List<String> changeSteps(Map<Path, String> previous) {
-    if (previous.isEmpty() || previous.getOrDefault(file(), "").startsWith(serviceLine())) {
-      return List.of("Restart the feeder: " + UnitDropIn.restartCommand(service()));
+    String restart = "Restart the feeder: " + UnitDropIn.restartCommand(service());
+    if (previous.isEmpty()) {
+      return List.of(restart);
+    }
+    String before = previous.getOrDefault(file(), "");
+    if (before.startsWith(serviceLine())) {
+      return feederName(before).equals(feederName(environment.format("")))
+          ? List.of(restart)
+          : List.of(
+              restart,
+              "The feeder has a new name. Remove the previous one, or the nodes warn: bindery source remove-feeder %s %s"
+                  .formatted(source, feederName(before)));
     }
     List<String> steps = new ArrayList<>(firstSteps(false));
     if (previous.containsKey(file())) {
       steps.add("Remove the previous feeder: docs/kea.md#switch-to-the-other-feeder");
     }
     return steps;
+  }
+
+  /** Returns the name under which the cluster knows the feeder with this environment file. */
+  private String feederName(String text) {
+    return text.lines()
+        .filter(line -> line.startsWith(FEEDER + "="))
+        .map(line -> line.substring(FEEDER.length() + 1))
+        .filter(name -> !name.isEmpty())
+        .findFirst()
+        .orElse(kind.text);
   }
 }

@@ -81,8 +81,10 @@ public final class HostsCommand extends BaseCommand {
     description.warnings().forEach(this::warn);
     ArchiveDirectory archives = new ArchiveDirectory(file.resolveSibling(ArchiveDirectory.NAME));
     ArchiveDirectory.Run run = updateCertificates(description, archives);
+    List<String> warnings =
+        new CertificateReview(description, run.certificates(), archives).review(this::log);
     List<String> revoked = updateArchives(description, archives, run);
-    new CertificateReview(description, run.certificates(), archives).review(this::warn, this::log);
+    warnings.forEach(this::warn);
     if (CertificateKeeper.isDue(run.certificates().caExpiry())) {
       warn(
           "the CA and all its certificates expire on %s; see docs/reference/secure.md#replace-the-ca"
@@ -116,8 +118,10 @@ public final class HostsCommand extends BaseCommand {
     }
     CertificateKeeper certificates =
         CertificateKeeper.open(caDirectory, description.cluster(), this::log);
+    CertificateReview review = new CertificateReview(description, certificates, archives);
+    review.checkCluster();
     if (!Files.exists(marker) && archives.hosts().isEmpty()) {
-      new CertificateReview(description, certificates, archives).checkAdoption();
+      review.checkAdoption();
     }
     Set<String> newNames = new HashSet<>();
     for (CertificateKeeper.Request request : description.certificates().values()) {

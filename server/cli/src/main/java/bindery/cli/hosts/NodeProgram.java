@@ -256,12 +256,12 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
     }
     if (!memberAddress(before).equals(memberAddress(config))) {
       return List.of(
-          "Do not unpack it yet: the cluster has stored the node's previous address, %s. See docs/maintain.md#change-a-nodes-address"
+          "Do not unpack it yet if the node has ever run: the cluster has stored its previous address, %s. See docs/maintain.md#change-a-nodes-address"
               .formatted(memberAddress(before)));
     }
     if (!data(before).equals(data(config))) {
       return List.of(
-          "Stop the node, and move its data from %s to %s. Make bindery the owner."
+          "Unless the node already uses the new directory, stop it, and move its data from %s to %s. Make bindery the owner."
               .formatted(data(before), data(config)),
           restart.get(0));
     }
