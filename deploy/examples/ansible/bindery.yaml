@@ -6,6 +6,13 @@
   gather_facts: false
   any_errors_fatal: true
   tasks:
+    # Without it, bindery hosts creates a new CA, whose certificates would cut each node off from the others.
+    - name: Check that bindery-ca is next to the playbook, unless the cluster is new
+      ansible.builtin.stat: { path: "{{ playbook_dir }}/bindery-ca/ca.key", get_checksum: false }
+      when: not bindery_init | default(false) | bool
+      register: ca
+      failed_when: not ca.stat.exists
+
     - name: Run bindery hosts
       ansible.builtin.command:
         argv: [ bindery, hosts, "{{ playbook_dir }}/cluster.yaml" ]

@@ -36,12 +36,26 @@ final class PlaybookRun {
         .hasSameSizeAs(GuideMachines.ALL);
     assertThat(output).containsPattern("create a new, empty cluster.*\\nskipping: \\[n1]");
 
+    checkCopyWithoutCa(machines, repeat);
+
     site.ageCertificates();
     site.queryDuring(() -> machines.operate(repeat.commands()));
     site.awaitReloadedCertificates();
     assertThat(site.nodeProcesses()).isEqualTo(processes);
 
     checkRestart(site, repeat, processes);
+  }
+
+  private static void checkCopyWithoutCa(GuideMachines machines, DocCommands.Step repeat) {
+    String output =
+        machines.operate(
+            """
+            mkdir copy && cp cluster.yaml bindery.yaml inventory copy && cd copy
+            (%s) || true
+            test ! -e bindery-ca
+            """
+                .formatted(repeat.commands()));
+    assertThat(output).contains("failed=1").doesNotContain("Unpack the certificates");
   }
 
   private static void checkRestart(FedSite site, DocCommands.Step repeat, List<String> processes)
