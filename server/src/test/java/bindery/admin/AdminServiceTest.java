@@ -96,7 +96,7 @@ final class AdminServiceTest {
         new AdminService(
             replica,
             new NodeInfo(
-                "n1", "test", () -> 0, () -> 0, new FakeReadiness(), List::of, configured));
+                "n1", "test", () -> 0, () -> 0, new FakeReadiness(), List::of, () -> configured));
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .addService(service)

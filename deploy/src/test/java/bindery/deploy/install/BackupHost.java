@@ -31,12 +31,12 @@ final class BackupHost {
   void checkRotationAndFailure() {
     String first = snapshots();
     machine.runChecked(
-        "echo BINDERY_KEEP=1 >> /etc/default/bindery-backup && systemctl start bindery-backup");
+        "echo BINDERY_KEEP=1 >> /etc/bindery/backup.env && systemctl start bindery-backup");
     String second = snapshots();
     assertThat(second).hasLineCount(1).isNotEqualTo(first);
 
     machine.runChecked(
-        "echo BINDERY_SERVER=127.0.0.1:1 >> /etc/default/bindery-backup"
+        "echo BINDERY_SERVER=127.0.0.1:1 >> /etc/bindery/backup.env"
             + " && systemctl start --no-block bindery-backup");
     await()
         .atMost(Duration.ofSeconds(60))

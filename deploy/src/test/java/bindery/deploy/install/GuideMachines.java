@@ -116,7 +116,7 @@ final class GuideMachines {
 
   /** Runs commands on admin, in the shell that docs/maintain.md describes. */
   String operate(String commands) {
-    return get("admin").runChecked("cd ~/edge-north && . /etc/bindery/operator.env\n" + commands);
+    return get("admin").runChecked("cd ~/edge-north && . /etc/bindery/edge-north.env\n" + commands);
   }
 
   void operate(DocCommands.Step step) {

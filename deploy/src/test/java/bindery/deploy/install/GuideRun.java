@@ -34,6 +34,7 @@ final class GuideRun {
     GuideRun run = new GuideRun(new FedSite(arguments));
     run.followGuide();
     run.checkNodeShells();
+    new BackupHost(run.machines.get("admin")).followGuide(run.maintenance("backup"));
     List<String> processes = run.site.nodeProcesses();
     run.site.queryDuring(run::addRouter);
     run.site.queryDuring(run::renew);

@@ -102,16 +102,16 @@ final class InstallRun {
     new KeaGuide(machines).follow(page);
     kea.runChecked(
         "systemctl disable --now bindery-kea-ha@kea1 && systemctl stop kea-dhcp6-server");
-    admin("bindery source remove kea1 --server n1", "operator");
+    admin("bindery source remove kea1 --server n1", "edge-north-operator");
     await()
         .atMost(TIMEOUT)
         .until(() -> query(machines.get("n1")).contains("no bindings have been received"));
-    admin("bindery link delete kea1/1 --server n1", "operator");
+    admin("bindery link delete kea1/1 --server n1", "edge-north-operator");
   }
 
   // The remaining checks need a binding to query.
   private void feedTestBinding() {
-    admin("bindery link put a 2001:db8:a::/64 --server n1", "operator");
+    admin("bindery link put a 2001:db8:a::/64 --server n1", "edge-north-operator");
     feed(PREFIX, 1_764_000_001);
   }
 
@@ -122,7 +122,7 @@ final class InstallRun {
             .get("admin")
             .runChecked(
                 """
-            . /etc/bindery/operator.env
+            . /etc/bindery/edge-north.env
             bindery query link 2001:db8:a::1 --server n3
             bindery query relay 0003000102005e1000aa --tls --server n1
             """);
@@ -241,7 +241,7 @@ final class InstallRun {
     }
     assertThat(first.runChecked("cat /etc/default/bindery")).contains(options);
     assertThat(commandLine(first)).contains("-Xmx600m");
-    admin("bindery hash --server n1 --server n2 --server n3", "operator");
+    admin("bindery hash --server n1 --server n2 --server n3", "edge-north-operator");
   }
 
   private static void upgradePackage(SystemdContainer node) {

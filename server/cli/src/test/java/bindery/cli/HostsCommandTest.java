@@ -145,14 +145,14 @@ final class HostsCommandTest {
             "-rw------- root/root etc/default/bindery-kea-kea1");
     assertThat(list("admin"))
         .containsExactly(
-            "-rw-r--r-- root/root etc/bindery/operator.env",
-            "-rw-r--r-- root/root etc/bindery/prometheus.yaml",
-            "-rw-r--r-- root/root etc/bindery/tls/backup-1.crt",
-            "-rw-r----- root/bindery etc/bindery/tls/backup-1.key",
-            "-rw-r--r-- root/root etc/bindery/tls/ca.crt",
-            "-rw-r--r-- root/root etc/bindery/tls/operator.crt",
-            "-rw------- root/root etc/bindery/tls/operator.key",
-            "-rw------- root/root etc/default/bindery-backup");
+            "-rw------- root/root etc/bindery/edge-north-backup.env",
+            "-rw-r--r-- root/root etc/bindery/edge-north-prometheus.yaml",
+            "-rw------- root/root etc/bindery/edge-north.env",
+            "-rw-r--r-- root/root etc/bindery/tls/edge-north-backup.crt",
+            "-rw-r----- root/bindery etc/bindery/tls/edge-north-backup.key",
+            "-rw-r--r-- root/root etc/bindery/tls/edge-north-ca.crt",
+            "-rw-r--r-- root/root etc/bindery/tls/edge-north-operator.crt",
+            "-rw------- root/root etc/bindery/tls/edge-north-operator.key");
     for (Path file : allFiles().keySet()) {
       if (file.toString().endsWith(".tar")) {
         assertThat(Files.readString(file)).doesNotContain(Files.readString(caFile("ca.key")));
@@ -176,7 +176,7 @@ final class HostsCommandTest {
     assertThat(config.feed().initial().getRetainHistorySeconds())
         .isEqualTo(Duration.ofDays(90).toSeconds());
     assertThat(config.optionWarnings()).isEmpty();
-    assertThat(extract("admin", "etc/bindery/operator.env"))
+    assertThat(extract("admin", "etc/bindery/edge-north.env"))
         .contains(
             "export BINDERY_SERVER=10.0.0.1:5470,10.0.0.2:5470,10.0.0.3:5470\n",
             "export BINDERY_QUERY_SERVER=10.0.0.1:547,10.0.0.2:547,10.0.0.3:547\n");
@@ -308,7 +308,7 @@ final class HostsCommandTest {
         .extracting(rule -> rule.from())
         .containsExactly("::1", "192.0.2.1", "127.0.0.1");
     assertThat(cert("show " + caFile("n2.crt"))).contains("10.9.0.2, bindery.example.net");
-    assertThat(extract("n2", "etc/systemd/system/bindery.service.d/bindery-hosts.conf"))
+    assertThat(extract("n2", "etc/systemd/system/bindery.service.d/hosts-data.conf"))
         .contains("RequiresMountsFor=\"/srv/100%% data\"", "ReadWritePaths=\"/srv/100%% data\"");
 
     String print = ". $0; echo \"$BINDERY_SERVER $BINDERY_FEEDER $BINDERY_KEA $BINDERY_KEA_USER\"";
@@ -316,13 +316,12 @@ final class HostsCommandTest {
         .isEqualTo(
             "n1.invalid:5470,10.9.0.2:6470 n1-feeder http://a:1/,http://b:1/ a \"$(b)\" `c` \\ 'd'\n");
     assertThat(extract("kea1", "etc/default/bindery-kea-pair")).doesNotContain("KEA_USER");
-    assertThat(
-            extract("kea1", "etc/systemd/system/bindery-kea-ha@pair.service.d/bindery-hosts.conf"))
+    assertThat(extract("kea1", "etc/systemd/system/bindery-kea-ha@pair.service.d/hosts-user.conf"))
         .contains("User=_kea");
     assertThat(extract("kea1", "etc/default/bindery-dhcpd-old")).contains("tls/kea1.crt");
     assertThat(cert("show " + caFile("kea1.crt"))).contains("source/old", "source/pair");
-    assertThat(extract("vault", "etc/default/bindery-backup")).contains("BINDERY_KEEP=14");
-    assertThat(extract("admin", "etc/bindery/prometheus.yaml"))
+    assertThat(extract("vault", "etc/bindery/edge-north-backup.env")).contains("BINDERY_KEEP=14");
+    assertThat(extract("admin", "etc/bindery/edge-north-prometheus.yaml"))
         .contains("\"n1.invalid:5472\"", "\"kea1:5475\" ]\n        labels: { source: \"pair\" }");
   }
 
@@ -338,7 +337,7 @@ final class HostsCommandTest {
         "10.0.0.2 | 10.0.0.1 | two members have the same address",
         "n2: | ../n2: | nodes: \"../n2\" (expected a name",
         "n2: | ca: | nodes: \"ca\" (expected a name",
-        "n2: | operator: | the node on operator and the operator on admin both have the certificate",
+        "n2: | edge-north-operator: | and the operator on admin both have the certificate",
         "ff::/48 | ff::/480 | routers: leasequery.requestors: entry 1 (2001:db8:ff::/480)",
         "10.0.0.9 | admin.example.net | admin.address: \"admin.example.net\" (expected the IP",
         "[ kea1 ] | [] | sources.kea1.hosts: [] (expected the hosts",
@@ -389,6 +388,22 @@ final class HostsCommandTest {
     cert("renew kea1");
 
     assertThat(listed(succeed(DESCRIPTION))).containsExactly("renewal/kea1.tar: only certificates");
+  }
+
+  @Test
+  void revokedName_afterTheCaIsReplaced_isNotRevived() throws IOException {
+    succeed(DESCRIPTION);
+    cert("revoke kea1");
+    Path old = Files.move(caFile(""), directory.resolve("old"));
+    cert("ca --cluster edge-north");
+    cert("renew --all --old-dir " + old);
+
+    assertThat(hosts(DESCRIPTION).err()).contains("certificate kea1, which this CA has not issued");
+    assertThat(caFile("kea1.crt")).doesNotExist();
+
+    cert("client kea1 --role feeder --source kea1");
+    assertThat(listed(succeed(DESCRIPTION))).hasSize(5);
+    assertThat(Files.readString(archive("n1"))).contains(Files.readString(caFile("ca.crt")));
   }
 
   @Test

@@ -23,4 +23,4 @@ public record NodeInfo(
     IntSupplier answers,
     Readiness readiness,
     Supplier<List<String>> warnings,
-    Settings configuredSettings) {}
+    Supplier<Settings> configuredSettings) {}

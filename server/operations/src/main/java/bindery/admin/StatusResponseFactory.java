@@ -126,7 +126,7 @@ public record StatusResponseFactory(NodeInfo nodeInfo) {
     Settings settings = view.effectiveSettings();
     status.putAllSettings(ClusterSettingsMapper.format(settings));
     status.addAllWarnings(
-        ClusterSettingsMapper.mismatchWarnings(settings, nodeInfo.configuredSettings()));
+        ClusterSettingsMapper.mismatchWarnings(settings, nodeInfo.configuredSettings().get()));
   }
 
   private static SourceStatus sourceStatus(

@@ -67,7 +67,7 @@ final class SnapshotSenderTest {
                     () -> 0,
                     new FakeReadiness(),
                     List::of,
-                    Settings.getDefaultInstance()))) {
+                    Settings::getDefaultInstance))) {
       Server server =
           NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
               .addService(service)

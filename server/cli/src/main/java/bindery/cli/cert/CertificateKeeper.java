@@ -119,6 +119,11 @@ public final class CertificateKeeper {
     return Files.exists(directory.certificateFile(name));
   }
 
+  /** Returns whether the name has ever had a certificate here, also if its files were removed. */
+  public boolean hasIssued(String name) throws IOException {
+    return !directory.issued(name).isEmpty();
+  }
+
   /** Returns whether the name's latest certificate is revoked, also if its files were removed. */
   public boolean isRevoked(String name) throws IOException {
     return directory.issued(name).stream().limit(1).anyMatch(crl::isRevoked);

@@ -13,21 +13,26 @@ import java.util.Optional;
 import java.util.Set;
 import picocli.CommandLine;
 
-/** Describes the service {@code bindery-backup}. */
-record BackupProgram(String host, String certificateName, EnvironmentFile environment)
+/**
+ * Describes the service {@code bindery-backup}. A host backs up one cluster, which the operator
+ * selects with a symbolic link to {@code file}.
+ */
+record BackupProgram(String host, String certificateName, Path file, EnvironmentFile environment)
     implements Program {
   static final String DIRECTORY = "BACKUP_DIRECTORY";
 
-  private static final Path FILE = Path.of("/etc/default/bindery-backup");
+  private static final Path LINK = Path.of("/etc/bindery/backup.env");
   private static final Path STATE_DIRECTORY = Path.of("/var/lib/bindery-backup");
 
-  static BackupProgram read(String adminHost, DescriptionValue value, List<NodeProgram> nodes) {
+  static BackupProgram read(
+      String adminHost, DescriptionValue value, AdminFiles files, List<NodeProgram> nodes) {
     DescriptionValue backup = value.section("host", "certificate", "settings");
-    String certificate = backup.get("certificate").name("backup-1");
-    EnvironmentFile environment = new EnvironmentFile(nodes, certificate);
+    String certificate = backup.get("certificate").name(files.certificateName("backup"));
+    EnvironmentFile environment = new EnvironmentFile(nodes, files.tlsFiles(certificate));
     environment.setAll(
         backup.get("settings"), invocation -> new CommandLine(new SnapshotSaveCommand(invocation)));
-    return new BackupProgram(backup.get("host").name(adminHost), certificate, environment);
+    return new BackupProgram(
+        backup.get("host").name(adminHost), certificate, files.file("-backup.env"), environment);
   }
 
   @Override
@@ -50,15 +55,20 @@ record BackupProgram(String host, String certificateName, EnvironmentFile enviro
 
   @Override
   public Map<Path, String> configuration() {
-    Map<Path, String> files = new HashMap<>(Map.of(FILE, environment.format("")));
+    Map<Path, String> files = new HashMap<>(Map.of(file, environment.format("")));
     ownDirectory()
-        .ifPresent(path -> files.putAll(UnitDropIn.directory("bindery-backup.service", path)));
+        .ifPresent(
+            path ->
+                files.putAll(
+                    UnitDropIn.directory("bindery-backup.service", certificateName, path)));
     return files;
   }
 
   @Override
   public List<String> firstSteps(boolean isNewCluster) {
-    String schedule = "Schedule backups: systemctl enable --now bindery-backup.timer";
+    String schedule =
+        "Schedule backups: ln -s %s %s && systemctl enable --now bindery-backup.timer"
+            .formatted(file, LINK);
     return ownDirectory()
         .map(path -> List.of("Create %s, and make bindery its owner.".formatted(path), schedule))
         .orElse(List.of(schedule));
@@ -66,7 +76,7 @@ record BackupProgram(String host, String certificateName, EnvironmentFile enviro
 
   @Override
   public List<String> changeSteps(Map<Path, String> previous) {
-    return previous.containsKey(FILE)
+    return previous.containsKey(file)
         ? List.of("Test the backup: " + UnitDropIn.restartCommand("bindery-backup"))
         : firstSteps(false);
   }

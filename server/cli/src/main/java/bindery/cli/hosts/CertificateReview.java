@@ -44,6 +44,24 @@ record CertificateReview(
   }
 
   /**
+   * Throws if an archive has a certificate that the CA does not know. Replacing the CA leaves out
+   * the revoked names, and the new CRL does not list them.
+   */
+  void checkReplacedCa() throws CommandException, IOException {
+    for (String host : archives.hosts()) {
+      for (CertificateSubject subject : subjects(host)) {
+        String name = subject.commonName();
+        if (description.certificates().containsKey(name) && !certificates.hasIssued(name)) {
+          throw new CommandException(
+              ExitCode.ERROR,
+              "%s has the certificate %s, which this CA has not issued, so the previous CA may have revoked it. Remove it from the description, or create it with bindery cert"
+                  .formatted(archives.renewal(host), name));
+        }
+      }
+    }
+  }
+
+  /**
    * Throws if a program of an existing installation seems to have a certificate under another name.
    * It would keep using that one, which would never be renewed.
    */

@@ -50,19 +50,21 @@ record ClusterDescription(
     List<NodeProgram> nodes = NodeProgram.readAll(root, admin.get("address"));
     List<FeederProgram> feeders = FeederProgram.readAll(root.get("sources"), nodes);
     String adminHost = admin.get("host").name("admin");
+    AdminFiles adminFiles =
+        new AdminFiles(nodes.isEmpty() ? "bindery" : nodes.get(0).config().identity().cluster());
+    String operator = admin.get("operator").name(adminFiles.certificateName("operator"));
 
     List<Program> programs = new ArrayList<>(nodes);
     programs.addAll(feeders);
-    programs.add(
-        new OperatorProgram(adminHost, admin.get("operator").name("operator"), nodes, feeders));
-    programs.add(BackupProgram.read(adminHost, admin.get("backup"), nodes));
+    programs.add(new OperatorProgram(adminHost, operator, adminFiles, nodes, feeders));
+    programs.add(BackupProgram.read(adminHost, admin.get("backup"), adminFiles, nodes));
     Map<String, CertificateKeeper.Request> certificates = mergeCertificates(programs, root);
     if (!problems.list().isEmpty()) {
       // An option for all nodes is reported by each of them.
       throw new CommandException(ExitCode.USAGE, problems.list().stream().distinct().toList());
     }
     return new ClusterDescription(
-        nodes.get(0).config().identity().cluster(),
+        adminFiles.cluster(),
         programs,
         certificates,
         nodes.stream()

@@ -30,8 +30,7 @@ final class EnvironmentFile {
   private final Map<String, String> variables = new LinkedHashMap<>();
 
   /** Starts with the variables that connect to the nodes. */
-  EnvironmentFile(List<NodeProgram> nodes, String certificate) {
-    TlsFiles tls = Program.defaultTlsFiles(certificate);
+  EnvironmentFile(List<NodeProgram> nodes, TlsFiles tls) {
     set("BINDERY_SERVER", NodeProgram.servers(nodes, NodeSettings.API_LISTEN));
     set(CA, tls.ca().toString());
     set(CERT, tls.certificate().toString());

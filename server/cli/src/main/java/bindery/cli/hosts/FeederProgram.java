@@ -100,7 +100,7 @@ record FeederProgram(
     Kind kind = readKind(source.get("feeder"), isShared ? Kind.KEA_HA : Kind.KEA_CSV);
     boolean isNode = nodes.stream().anyMatch(node -> node.host().equals(hostName));
     String certificate = host.get("certificate").name(isNode ? hostName + "-feeder" : hostName);
-    EnvironmentFile environment = new EnvironmentFile(nodes, certificate);
+    EnvironmentFile environment = new EnvironmentFile(nodes, Program.defaultTlsFiles(certificate));
     if (isShared) {
       environment.set(FEEDER, certificate);
     }

@@ -80,7 +80,10 @@ final class HostArchive {
       int hash = Hashing.crc32().hashString(file.getValue(), UTF_8).asInt();
       Instant time = created.minusSeconds(Math.floorMod(hash, TIME_OFFSETS));
       // A service's settings can have a password, such as that of a proxy.
-      Access access = file.getKey().startsWith("/etc/default") ? Access.ROOT : Access.PUBLIC;
+      Access access =
+          file.getKey().startsWith("/etc/default") || file.getKey().toString().endsWith(".env")
+              ? Access.ROOT
+              : Access.PUBLIC;
       entries.put(file.getKey(), new Entry(file.getValue(), access, time));
     }
   }

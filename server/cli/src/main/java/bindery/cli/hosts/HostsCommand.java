@@ -120,6 +120,7 @@ public final class HostsCommand extends BaseCommand {
         CertificateKeeper.open(caDirectory, description.cluster(), this::log);
     CertificateReview review = new CertificateReview(description, certificates, archives);
     review.checkCluster();
+    review.checkReplacedCa();
     if (!Files.exists(marker) && archives.hosts().isEmpty()) {
       review.checkAdoption();
     }

@@ -208,7 +208,7 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
   public Map<Path, String> configuration() {
     Map<Path, String> files = new HashMap<>(Map.of(FILE, HEADER + yaml));
     if (!data(config).startsWith(DATA)) {
-      files.putAll(UnitDropIn.directory(UNIT, data(config)));
+      files.putAll(UnitDropIn.directory(UNIT, "data", data(config)));
     }
     return files;
   }

@@ -14,10 +14,14 @@ import java.util.Set;
 
 /** Describes the operator's connection settings, and the scrape file for Prometheus. */
 record OperatorProgram(
-    String host, String operator, List<NodeProgram> nodes, List<FeederProgram> feeders)
+    String host,
+    String operator,
+    AdminFiles files,
+    List<NodeProgram> nodes,
+    List<FeederProgram> feeders)
     implements Program {
-  private static final Path ENVIRONMENT = Path.of("/etc/bindery/operator.env");
-  private static final Path SCRAPE_FILE = Path.of("/etc/bindery/prometheus.yaml");
+  private static final String ENVIRONMENT = ".env";
+  private static final String SCRAPE_FILE = "-prometheus.yaml";
 
   @Override
   public CertificateKeeper.Request certificate() {
@@ -27,14 +31,18 @@ record OperatorProgram(
 
   @Override
   public TlsFiles tlsFiles() {
-    return Program.defaultTlsFiles(operator);
+    return files.tlsFiles(operator);
   }
 
   @Override
   public Map<Path, String> configuration() {
-    EnvironmentFile environment = new EnvironmentFile(nodes, operator);
+    EnvironmentFile environment = new EnvironmentFile(nodes, tlsFiles());
     environment.set("BINDERY_QUERY_SERVER", NodeProgram.servers(nodes, LeasequerySettings.LISTEN));
-    return Map.of(ENVIRONMENT, environment.format("export "), SCRAPE_FILE, scrapeFile());
+    return Map.of(
+        files.file(ENVIRONMENT),
+        environment.format("export "),
+        files.file(SCRAPE_FILE),
+        scrapeFile());
   }
 
   // The alert rules use these job names.
@@ -64,8 +72,8 @@ record OperatorProgram(
   @Override
   public List<String> firstSteps(boolean isNewCluster) {
     return List.of(
-        "Load the operator's settings: . " + ENVIRONMENT,
-        "Give %s to Prometheus: docs/monitor.md#set-up-alerts".formatted(SCRAPE_FILE));
+        "Load the operator's settings: . " + files.file(ENVIRONMENT),
+        "Give %s to Prometheus: docs/monitor.md#set-up-alerts".formatted(files.file(SCRAPE_FILE)));
   }
 
   @Override

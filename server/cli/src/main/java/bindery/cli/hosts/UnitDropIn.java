@@ -8,21 +8,23 @@ final class UnitDropIn {
   private UnitDropIn() {}
 
   /** Lets a service write to a directory, and makes it wait for the directory's disk. */
-  static Map<Path, String> directory(String unit, Path directory) {
+  static Map<Path, String> directory(String unit, String name, Path directory) {
     String quoted =
         '"' + directory.toString().replaceAll("[\"\\\\]", "\\\\$0").replace("%", "%%") + '"';
     return of(
         unit,
+        name,
         "[Unit]\nRequiresMountsFor=%1$s\n\n[Service]\nReadWritePaths=%1$s\n".formatted(quoted));
   }
 
   static Map<Path, String> user(String unit, String user) {
-    return of(unit, "[Service]\nUser=" + user + "\n");
+    return of(unit, "user", "[Service]\nUser=" + user + "\n");
   }
 
-  private static Map<Path, String> of(String unit, String text) {
+  private static Map<Path, String> of(String unit, String name, String text) {
     return Map.of(
-        Path.of("/etc/systemd/system", unit + ".d", "bindery-hosts.conf"), Program.HEADER + text);
+        Path.of("/etc/systemd/system", unit + ".d", "hosts-" + name + ".conf"),
+        Program.HEADER + text);
   }
 
   /** Returns the command that restarts a service with its current drop-in files. */

@@ -34,12 +34,12 @@ public final class ConfigReloader implements AutoCloseable {
   private final Consumer<List<String>> proxyListener;
   private final BackgroundRunner runner = new BackgroundRunner("config-watch");
 
+  private volatile NodeConfig current;
   private volatile Optional<String> problem = Optional.empty();
 
   // Confined to the polling thread.
   private List<String> errors = List.of();
   private int missingPolls;
-  private NodeConfig current;
   private FileStamp stamp;
 
   private ConfigReloader(
@@ -62,6 +62,11 @@ public final class ConfigReloader implements AutoCloseable {
     ConfigReloader reloader = new ConfigReloader(source, current, requestorListener, proxyListener);
     reloader.runner.repeat("config-reload", POLL_INTERVAL, POLL_INTERVAL, reloader::poll);
     return reloader;
+  }
+
+  /** Returns the file's last valid content. Thread-safe. */
+  public NodeConfig current() {
+    return current;
   }
 
   /** Returns why the node could not restart with its file; empty if it could. Thread-safe. */

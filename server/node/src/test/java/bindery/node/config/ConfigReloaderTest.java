@@ -107,6 +107,23 @@ final class ConfigReloaderTest {
   }
 
   @Test
+  void reload_retentionAndMembersChanged_needsNoRestart() throws Exception {
+    replaceFile("members: { n1: '127.0.0.1:5471' }");
+    try (ConfigReloader reloader = startReloader()) {
+      replaceFile(
+          """
+          members: { n1: '127.0.0.1:5471', n2: '127.0.0.2:5471' }
+          feed: { retain-history: 60s }
+          """);
+
+      await()
+          .atMost(Duration.ofSeconds(60))
+          .until(() -> reloader.current().feed().explicit().getRetainHistorySeconds() == 60);
+      assertThat(hasLogged("event=config_changed")).isFalse();
+    }
+  }
+
+  @Test
   void reload_prefixWithHostBits_isLoggedAndIgnored() throws Exception {
     write("'::1'", 10);
     try (ConfigReloader reloader = startReloader()) {
