@@ -195,7 +195,8 @@ final class SearchIndexPropertyTest {
   private void compare(Random random) {
     verify();
     for (String text : TEXTS) {
-      SearchField option = SearchField.TEXT_FIELDS.get(random.nextInt(4));
+      SearchField option =
+          SearchField.TEXT_FIELDS.get(random.nextInt(SearchField.TEXT_FIELDS.size()));
       for (SearchField field : List.of(SearchField.ANY, option)) {
         FindLeasesRequest.Builder search = FindLeasesRequest.newBuilder().setIncludeLast(true);
         field.set(search.setIncludeExpired(random.nextBoolean()), text);
