@@ -103,7 +103,10 @@ final class ProblemTypeTest {
               "can_cost_routes",
               String.valueOf(warning.impact().canCostRoutes()));
       // Some alerts read another metric.
-      assertThat(selectors.keySet().stream().filter(alert -> matches(selectors.get(alert), labels)))
+      assertThat(
+              selectors.entrySet().stream()
+                  .filter(rule -> matches(rule.getValue(), labels))
+                  .map(Map.Entry::getKey))
           .as("the alerts that select %s", warning.name())
           .isEqualTo(Stream.of(warning.alert().name()).filter(selectors::containsKey).toList());
     }

@@ -26,6 +26,7 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
    * Declares each check, and its problem of the same name. Only the first four can make a node
    * unready.
    */
+  @SuppressWarnings("ImmutableEnumChecker") // ProblemType is immutable
   public enum CheckType {
     /** The node has started and is not stopping. */
     START("start", Impact.ROUTES, Alert.of("BinderyNotReady"), "a-node-is-not-ready"),

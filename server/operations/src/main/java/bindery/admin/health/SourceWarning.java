@@ -30,6 +30,7 @@ public record SourceWarning(
     boolean canCostRoutes,
     boolean hidesLeases) {
   /** Declares each warning. Its text continues a sentence that begins with the sources. */
+  @SuppressWarnings("ImmutableEnumChecker") // ProblemType is immutable
   public enum Kind {
     /**
      * A feeder has found a problem with its server. Its finding has the fix, and says whether

@@ -30,14 +30,14 @@ import org.junit.jupiter.params.provider.FieldSource;
 final class ChangedFieldTest {
   private static final LeaseKey KEY = StoreSamples.address("2001:db8:1::7");
 
-  private enum Effect {
+  enum Effect {
     NONE,
     ALLOWS_CORRECTION,
     ENDS_PERIOD,
     BOTH
   }
 
-  private record Change(String field, Object value, Effect effect) {}
+  record Change(String field, Object value, Effect effect) {}
 
   private static final List<Change> CHANGES =
       List.of(
