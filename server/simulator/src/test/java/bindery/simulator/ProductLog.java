@@ -1,5 +1,6 @@
 package bindery.simulator;
 
+import bindery.logging.LogRateLimitFilter;
 import bindery.simulator.judge.Story;
 import bindery.simulator.time.Program;
 import ch.qos.logback.classic.Level;
@@ -7,6 +8,9 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.core.spi.FilterReply;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -43,12 +47,31 @@ final class ProductLog implements AutoCloseable {
   static ProductLog into(Story story) {
     Appender<ILoggingEvent> appender =
         new AppenderBase<>() {
+          // Each program has its own rate limit, as it would in its own process.
+          private final Map<String, LogRateLimitFilter> limits = new HashMap<>();
+
+          private boolean isWithinLimit(String program, ILoggingEvent event) {
+            LogRateLimitFilter limit =
+                limits.computeIfAbsent(
+                    program, unused -> new LogRateLimitFilter(Program::currentNanoTime));
+            Logger source = (Logger) LoggerFactory.getLogger(event.getLoggerName());
+            return limit.decide(
+                    null,
+                    source,
+                    event.getLevel(),
+                    event.getMessage(),
+                    event.getArgumentArray(),
+                    null)
+                != FilterReply.DENY;
+          }
+
           @Override
           protected void append(ILoggingEvent event) {
             String line = event.getFormattedMessage();
             boolean isWarning = event.getLevel().isGreaterOrEqual(Level.WARN);
             if (isWarning ? !OMITTED.matcher(line).matches() : ADDED.matcher(line).matches()) {
               Program.currentName()
+                  .filter(program -> isWithinLimit(program, event))
                   .ifPresent(
                       program -> story.addReaction("Log of " + program + ": " + shorten(line)));
             }

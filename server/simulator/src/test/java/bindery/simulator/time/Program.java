@@ -38,6 +38,13 @@ public final class Program implements Scheduler {
         : Optional.empty();
   }
 
+  /** Returns the monotonic time of the program whose task is running; 0 if there is none. */
+  public static long currentNanoTime() {
+    return Thread.currentThread() instanceof SimulatedThread thread
+        ? thread.program().map(Program::nanoTime).orElse(0L)
+        : 0;
+  }
+
   public boolean isDead() {
     return isDead;
   }
