@@ -13,10 +13,11 @@ final class EmbeddedAddressFinder {
   private static final Pattern REVERSE_NAME =
       Pattern.compile("(?i)((?:\\p{XDigit}\\.){32})ip6\\.arpa");
   // A whole word that starts like a unicast address, unlike a MAC address or a name in C++.
+  // A masked address, such as 2001:db8::****, is not the address 2001:db8::.
   private static final Pattern IPV6 =
       Pattern.compile(
           "(?i)(?<!\\p{Alnum})(?:[23f]\\p{XDigit}{3}:[\\p{XDigit}:]++|::1)"
-              + "(?!\\p{Alnum}|\\.\\d+\\.\\d)(?:/(?:12[0-8]|1[01]\\d|\\d\\d?)\\b)?");
+              + "(?!\\p{Alnum}|\\.\\d+\\.\\d|(?<=::)\\*)(?:/(?:12[0-8]|1[01]\\d|\\d\\d?)\\b)?");
   private static final Pattern PORT = Pattern.compile(":\\d*$");
   private static final String OCTET = "(?:25[0-5]|2[0-4]\\d|[01]?\\d?\\d)";
   // Skips version numbers, such as Chrome/120.0.0.0, libssh-0.9.6.1 and rv:1.9.2.13.

@@ -19,11 +19,17 @@ final class TimeFinder {
           + "(?:[.,]\\d+)?(?:\\h*[ap]m\\b)?(?:\\h*(?:[-\u2013]|to)\\h*"
           + TimeParser.CLOCK
           + "(?!\\d))?";
+  // The rest of "UTC +2h" or "GMT Daylight Time", which are not UTC.
+  private static final String AFTER_UTC =
+      anyOf(
+          "\\h*" + SIGN + "\\h*\\d\\d?(?:[:.]?\\d+)?(?:[h/][a-z]*)?",
+          "\\h+(?:daylight|standard|summer)");
   private static final String ZONE =
-      "\\h*"
+      // In a sentence, "z" is the Polish or Czech word for "from".
+      "(?!\\h+(?-i:z|ut)\\h)\\h*"
           + anyOf(
               "Z",
-              "(?:UTC?|GMT)(?:\\h*" + SIGN + "\\h*\\d\\d?(?:[:.]?\\d+)?)?",
+              "(?:UTC?|GMT)" + optional(AFTER_UTC),
               // Within a log line, a number such as -1 is another field.
               SIGN + "(?:\\d\\d+(?:[:.]\\d+)?|\\d$)",
               "(?:Africa|America|Antarctica|Asia|Atlantic|Australia|Etc|Europe|Indian|Pacific)/[\\w/+-]+",

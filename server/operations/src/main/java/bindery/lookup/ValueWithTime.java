@@ -32,7 +32,13 @@ public record ValueWithTime(String value, String time) {
     String text = IdentifierText.strip(typed).replaceAll("\\v", " ");
     String fields = ACCESS_LOG_REQUEST.matcher(text).replaceFirst("");
     List<MatchResult> times = TimeFinder.find(fields);
-    if (times.isEmpty() || isStored.test(typed)) {
+    if (times.isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> ipv6 = EmbeddedAddressFinder.ipv6(text);
+    boolean hasOnlyFragments = times.stream().allMatch(TimeFinder::isFragment);
+    // No line's name has both an address and a whole time, and without an index this test scans.
+    if ((ipv6.isEmpty() || hasOnlyFragments) && isStored.test(typed)) {
       return Optional.empty();
     }
     Optional<ValueWithTime> split =
@@ -44,12 +50,11 @@ public record ValueWithTime(String value, String time) {
     if (split.isPresent()) {
       return split;
     }
-    List<String> ipv6 = EmbeddedAddressFinder.ipv6(text);
     List<String> ipv4 = EmbeddedAddressFinder.ipv4(fields);
     if (ipv6.isEmpty() && !ipv4.isEmpty()) {
       throw SearchKeyParser.ipv4Address(ipv4.get(0));
     }
-    if (ipv6.isEmpty() && times.stream().allMatch(TimeFinder::isFragment)) {
+    if (ipv6.isEmpty() && hasOnlyFragments) {
       return Optional.empty();
     }
     List<String> addresses = Stream.concat(ipv6.stream(), ipv4.stream()).toList();
@@ -61,6 +66,10 @@ public record ValueWithTime(String value, String time) {
       throw unclear("times", texts);
     }
     if (addresses.size() == 1) {
+      // It may be only the end of the time, as in "1 month 2 days ago".
+      if (TimeParser.AGO.matcher(texts.get(0)).matches()) {
+        throw unclear("other words before \"" + IdentifierText.shorten(texts.get(0)) + "\"");
+      }
       return Optional.of(new ValueWithTime(addresses.get(0), texts.get(0)));
     }
     return Optional.of(

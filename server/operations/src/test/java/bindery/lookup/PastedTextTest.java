@@ -10,6 +10,8 @@ import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -61,6 +63,8 @@ final class PastedTextTest {
         "3fff:a::5 2021-01-05 20:15:18 UTC",
         "3fff:a::5, 2021-01-05T20:15:18Z",
         "3fff:a::5,2021-01-05T20:15:18Z",
+        "3fff:a::5 2021-01-05 20:15:18 z",
+        "2021-01-05t20:15:18z from **3fff:a::5**",
         "3fff:a::5 at 2021-01-05 21:15:18 europe/berlin",
         "3fff:a::5 2021-01-05 21:15:18 +1",
         "3fff:a::5 2021-01-06 01:45:18 UTC+05:30 x 3fff:a::5",
@@ -143,6 +147,13 @@ final class PastedTextTest {
           [Tue Jan 05 20:15:18.123456 2021] [pid 7] [client 3fff:a::5:51234] | has no zone
           3fff:a::5:51234 [05/Jan/2021:20:15:18.123] web 0/0/1/2/3 200       | has no zone
           2021-01-05 20:15:18 -1 3fff:a::5                                   | has no zone
+          2021-01-05 21:15:18 z adresu 3fff:a::5                             | has no zone
+          3fff:a::5 2021-01-05 20:15 UTC +2h                                 | is not a date with a time
+          3fff:a::5 2021-01-05 20:15 UTC +01:00/CET                          | is not a date with a time
+          3fff:a::5 2021-07-05 20:15 GMT Daylight Time                       | is not a date with a time
+          3fff:a::5 1 day, 2 hours ago                                       | other words before "2 hours ago"
+          3fff:a::5 1 month 2 days ago                                       | other words before "2 days ago"
+          2021-01-05T20:15:18Z from 3fff:a::****                             | no address
           3fff:a::5 2021-01-05 20:15 CET                                     | ambiguous zone
           3fff:a::5 2021-01-05 20:15 UTC+5.5                                 | ambiguous zone
           3fff:a::5 2021-01-05 20:15 UTC\u221205:00                          | ambiguous zone
@@ -179,6 +190,7 @@ final class PastedTextTest {
   @ValueSource(strings = {"02:00:5e:20:00:0c", "02 00 5e 20 00 0c", "line-8"})
   void identifierWithoutLeases_keepsItsTime(String value) {
     assertThat(history(value + " 2021-01-05T20:15:18Z", "").getTo()).isEqualTo(TIME);
+    assertThat(history("2021-01-05 20:15:18 UTC - 1/3", "").getTo()).isEqualTo(TIME);
     assertThat(history("3fff:a::5 now", "").getFrom()).isEqualTo(QueryStoreFixture.NOW);
   }
 
@@ -202,6 +214,20 @@ final class PastedTextTest {
       })
   void lineThatResemblesATimeOrAnAddress_isNotRefused(String text) {
     assertThat(fixture.leases(any(text))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "3fff:a::5 2021-01-05 20:15 UTC",
+        "3fff:a::5 - - [05/Jan/2021:21:15:18 +0100] \"GET / HTTP/1.1\" 200 1"
+      })
+  void addressWithATime_needsNoSearchForAnIdentifier(String text) {
+    List<String> searched = new ArrayList<>();
+
+    assertThat(ValueWithTime.find(text, searched::add).map(ValueWithTime::value))
+        .contains("3fff:a::5");
+    assertThat(searched).isEmpty();
   }
 
   @Test
