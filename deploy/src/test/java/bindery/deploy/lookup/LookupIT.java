@@ -170,6 +170,11 @@ final class LookupIT {
     assertThat(cut.exitCode()).isEqualTo(6);
     assertThat(cut.out()).contains(ALICE);
     assertThat(cut.err()).contains("more leases match");
+    assertThat(ask(2, "lease", "export", "--relay", "2001:db8:b::1").out())
+        .contains(BOB)
+        .doesNotContain(ALICE);
+    assertThat(ask(2, "lease", "export", "--relay", RELAY).out()).contains(ALICE);
+    assertThat(ask(2, "lease", "export", "--relay", "edge-7").exitCode()).isEqualTo(2);
   }
 
   @Test

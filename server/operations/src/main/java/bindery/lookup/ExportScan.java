@@ -18,13 +18,20 @@ final class ExportScan {
   private static final int NO_SOURCE = 0;
 
   private final ExportLeasesRequest request;
+  private final List<SearchKey> relays;
   private final LookupSnapshot snapshot;
   private final LeaseBatcher leases;
   private final int source;
   private final Set<Integer> omittedSources = new TreeSet<>();
 
-  ExportScan(ExportLeasesRequest request, LookupSnapshot snapshot, LeaseBatcher leases) {
+  /** If there are {@code relays}, a lease must match one of them. */
+  ExportScan(
+      ExportLeasesRequest request,
+      List<SearchKey> relays,
+      LookupSnapshot snapshot,
+      LeaseBatcher leases) {
     this.request = request;
+    this.relays = relays;
     this.snapshot = snapshot;
     this.leases = leases;
     source =
@@ -56,6 +63,10 @@ final class ExportScan {
   }
 
   private boolean visit(BindingDetails binding, LeaseDetails lease) {
+    if (!relays.isEmpty()
+        && relays.stream().noneMatch(key -> key.matches(binding, lease.stored()))) {
+      return true;
+    }
     if (request.getSource().isEmpty() || lease.sources().contains(source)) {
       return leases.add(snapshot, binding, lease, bytes -> true);
     }

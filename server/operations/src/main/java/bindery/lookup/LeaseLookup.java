@@ -186,17 +186,28 @@ public final class LeaseLookup implements AutoCloseable {
         caller,
         pacer,
         "export",
-        "",
+        request.getRelay(),
         leases::count,
-        () ->
-            read(
-                limits.exports,
-                /* isScan= */ true,
-                pacer,
-                snapshot -> {
-                  new ExportScan(request, snapshot, leases).run(pacer);
-                  return leases;
-                }));
+        () -> {
+          List<SearchKey> relays =
+              request.getRelay().isEmpty()
+                  ? List.of()
+                  : SearchKeyParser.parse(
+                      FindLeasesRequest.newBuilder().setRelay(request.getRelay()).build());
+          if (!relays.isEmpty()) {
+            List<String> interpretations = relays.stream().map(SearchKey::description).toList();
+            out.accept(LeasesResponse.newBuilder().addAllInterpretations(interpretations).build());
+          }
+          var unused =
+              read(
+                  limits.exports,
+                  /* isScan= */ true,
+                  pacer,
+                  snapshot -> {
+                    new ExportScan(request, relays, snapshot, leases).run(pacer);
+                    return leases;
+                  });
+        });
   }
 
   /** Lists the relays, and each requestor's last query on any node. */

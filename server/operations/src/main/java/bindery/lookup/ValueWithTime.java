@@ -66,6 +66,9 @@ public record ValueWithTime(String value, String time) {
       throw unclear("times", texts);
     }
     if (addresses.size() == 1) {
+      if (EmbeddedAddressFinder.ipv6(fields).isEmpty()) {
+        throw unclear("an address only in the request, which the client has chosen");
+      }
       // It may be only the end of the time, as in "1 month 2 days ago".
       if (TimeParser.AGO.matcher(texts.get(0)).matches()) {
         throw unclear("other words before \"" + IdentifierText.shorten(texts.get(0)) + "\"");

@@ -102,7 +102,7 @@ function showSummary({ summary, interpretations, matched, leases: { length: coun
   statusArea.replaceChildren(
     sentence(`${found} for `, element("bdi", "", describe(interpretations, matched)), ".",
       isUncertain ? " The data may be incomplete." : "",
-      summary.truncated ? " The command bindery lease export lists all leases." : ""),
+      summary.truncated ? " The command bindery lease export lists all leases, and with --relay those of one relay." : ""),
     note("As of ", element("time", "", dateTime(summary.time)), " UTC."),
     ...warnings(summary).map(warningNotice));
 }

@@ -137,6 +137,7 @@ final class PastedTextTest {
           {"t":"2021-01-05T20:15:18Z","to":"3fff:a::5","from":"192.0.2.7"}   | 2 addresses
           3fff:a::5 from 2021-01-05 20:15 UTC to 21:00 UTC                   | 2 times
           3fff:a::5 [05/Jan/2021:21:15:18 +0100] "a" [05/Jan/2021:22:15:18 +0100] "b" | 2 times
+          pc.example.net - - [05/Jan/2021:21:15:18 +0100] "GET //[3fff:a::5]/" | only in the request
           pc.example.net - - [05/Jan/2021:21:15:18 +0100] "GET /" 200 1      | no address
           from 3fff:a::5x at 2021-01-05T20:15:18Z                            | no address
           2021-01-05 20:15 UTC                                               | no address

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.dhatim.fastexcel.Worksheet;
 import org.jspecify.annotations.Nullable;
@@ -95,6 +96,13 @@ final class LeaseExportCommand extends LookupCommand {
       description =
           "Exports only the leases that this source holds, and fails if there are none. Required for kea-csv; other formats ignore the environment variable.")
   private @Nullable Name source;
+
+  @Option(
+      names = "--relay",
+      paramLabel = "RELAY",
+      description =
+          "Exports only the leases behind this relay-ID or link-address, as bindery relay list shows it. The environment variable is ignored.")
+  private String relay = "";
 
   @Option(
       names = "--kea-config",
@@ -251,6 +259,7 @@ final class LeaseExportCommand extends LookupCommand {
     ExportLeasesRequest.Builder request =
         ExportLeasesRequest.newBuilder()
             .setIncludeExpired(includesExpired)
+            .setRelay(isOnCommandLine("--relay") ? relay : "")
             .setIncludeServerData(format() == Format.kea_csv);
     if (source == null || (format() != Format.kea_csv && !isOnCommandLine("--source"))) {
       return export(request.build(), LeasesResponse::getLeasesList, sink, showsProgress);
@@ -267,6 +276,7 @@ final class LeaseExportCommand extends LookupCommand {
       LeaseSink sink,
       boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
+    AtomicBoolean isRelayPending = new AtomicBoolean(!request.getRelay().isEmpty());
     try {
       return request(
           showsProgress,
@@ -274,6 +284,11 @@ final class LeaseExportCommand extends LookupCommand {
               client.export(
                   request,
                   response -> {
+                    if (isRelayPending.getAndSet(false)
+                        && response.getInterpretationsCount() == 0) {
+                      throw usageError(
+                          "--relay: the node would export all leases (expected a node of version 2.0.0 or later)");
+                    }
                     if (response.hasProgress()) {
                       onProgress.accept(response.getProgress());
                     }
