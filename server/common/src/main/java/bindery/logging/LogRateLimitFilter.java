@@ -28,6 +28,10 @@ import org.slf4j.Marker;
  * that passes is preceded by the number of those that were dropped. Audit lines and a command's
  * status lines are never limited.
  *
+ * <p>A listed event with the field {@code times={}} gets the number of its occurrences since its
+ * last line in that argument instead. This needs a statement with at least three arguments, because
+ * Logback passes a copy of fewer.
+ *
  * <p>A dropped line is not formatted. Where clients control the rate, pass objects as arguments
  * rather than building text. Keeps the {@value #COUNTERS_MAX} most recently used counters.
  * Thread-safe.
@@ -67,7 +71,7 @@ public final class LogRateLimitFilter extends TurboFilter {
           entry("route_unreadable", Limit.of(1, ofHours(1))),
           entry("routes_refused", Limit.of(5, ofMinutes(10))),
           entry("row_warning", Limit.of(10, ofMinutes(10))),
-          entry("tls_refused", Limit.of(1, ofMinutes(1), 0, 1, 3)), // each port, address and reason
+          entry("tls_refused", Limit.of(1, ofMinutes(1), 0, 1, 4)), // each port, address and reason
           entry("too_many_link_addresses", Limit.of(1, ofMinutes(10))),
           entry("viewer_leasequery", Limit.of(1, ofHours(1), 1)), // for each certificate
           entry("watchdog_not_notified", Limit.of(1, ofMinutes(1))));
@@ -141,7 +145,16 @@ public final class LogRateLimitFilter extends TurboFilter {
     if (subject == null) {
       return statement.add(now);
     }
-    return subject.drops(now) ? -1 : statement.add(now) + subject.add(now);
+    if (subject.drops(now)) {
+      return -1;
+    }
+    int field = pattern.indexOf(" times={}");
+    if (field < 0 || arguments.length == 0) {
+      return statement.add(now) + subject.add(now);
+    }
+    int index = pattern.substring(0, field).split("\\{}", -1).length - 1;
+    arguments[index] = subject.add(now) + 1;
+    return statement.add(now);
   }
 
   @GuardedBy("this") private @Nullable Counter findSubjectCounter(

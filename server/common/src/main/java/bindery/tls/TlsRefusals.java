@@ -19,11 +19,12 @@ public final class TlsRefusals {
     // Each attempt has another source port, so the rate limit needs the address alone.
     int addressEnd = peer.contains(":") ? peer.lastIndexOf(':') : peer.length();
     LOG.warn(
-        "event=tls_refused port={} from={}{} reason=\"{}\" refused or closed a client's TLS"
-            + " connection; check the client's certificate and TLS settings",
+        "event=tls_refused port={} from={}{} times={} reason=\"{}\" refused or closed a client's"
+            + " TLS connection; check the client's certificate and TLS settings",
         port,
         peer.substring(0, addressEnd),
         peer.substring(addressEnd),
+        1, // the rate limit adds the repeats that it has dropped
         reason);
   }
 }

@@ -117,12 +117,31 @@ final class LogRateLimitFilterTest {
           .first()
           .asString()
           .startsWith(
-              "WARN event=tls_refused port=api from=[2001:db8::1]:40000 reason=\"expired\"");
+              "WARN event=tls_refused port=api from=[2001:db8::1]:40000 times=1 reason=\"expired\"");
 
       for (int host = 0; host < 5_000; host++) {
         TlsRefusals.log("api", "[2001:db8:1::" + host + "]:1", "expired");
       }
       assertThat(refusals.lines()).hasSize(LogRateLimitFilter.LINES_PER_MINUTE);
+    } finally {
+      context.resetTurboFilterList();
+    }
+  }
+
+  @Test
+  void tlsRefusal_countsItsOwnRepeats() {
+    LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
+    context.addTurboFilter(new LogRateLimitFilter(nanos::get));
+    try (CapturedLog refusals = CapturedLog.ofTlsRejections()) {
+      for (int second = 0; second <= 60; second += 10) {
+        TlsRefusals.log("api", "192.0.2.1:" + (40_000 + second), "expired");
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(10));
+      }
+      assertThat(refusals.lines())
+          .map(line -> line.split(" reason=", 2)[0])
+          .containsExactly(
+              "WARN event=tls_refused port=api from=192.0.2.1:40000 times=1",
+              "WARN event=tls_refused port=api from=192.0.2.1:40060 times=6");
     } finally {
       context.resetTurboFilterList();
     }
