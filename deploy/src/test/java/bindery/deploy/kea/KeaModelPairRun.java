@@ -79,7 +79,7 @@ final class KeaModelPairRun {
     stopped.stop();
     clock.advance(RESPONSE_DELAY_SECONDS_MAX);
     awaitState(survivor, "partner-down");
-    assertThat(pair.activeServer()).contains(survivor.model());
+    assertThat(pair.activeServers()).containsExactly(survivor.model());
 
     survivor.renew(client, renewed, OTHER_PORT);
     // A Release keeps the time of the last grant, so the stopped server will not learn of this one.
@@ -99,7 +99,7 @@ final class KeaModelPairRun {
   private void awaitHotStandby() throws IOException {
     awaitState(primary, "hot-standby");
     awaitState(standby, "hot-standby");
-    assertThat(pair.activeServer()).contains(primary.model());
+    assertThat(pair.activeServers()).containsExactly(primary.model());
     primary.assertSame();
     standby.assertSame();
   }

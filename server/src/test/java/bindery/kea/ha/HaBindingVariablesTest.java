@@ -19,17 +19,17 @@ final class HaBindingVariablesTest extends SimulatedPairTestBase {
         .put("name", "line")
         .put("source", "query")
         .put("expression", "hexstring(relay6[0].option[37].hex, '')");
-    simulation.feeder(0).variables = RelayVariables.of(definitions);
+    feeder(0).variables = RelayVariables.of(definitions);
   }
 
   @Test
   void outdatedVariables_doNotUndoARenewalAtTheOtherServer() {
     SimulatedLease renewed = lease(1, 0).withLine(2);
     bothHold(renewed.withVariableLine(1));
-    simulation.feeder(1).receive(false, renewed.withVariableLine(1));
+    feeder(1).receive(false, renewed.withVariableLine(1));
     assertLeases(renewed);
 
-    simulation.reconcile(0);
+    reconcile(0);
 
     assertLeases(renewed);
   }
@@ -41,12 +41,12 @@ final class HaBindingVariablesTest extends SimulatedPairTestBase {
     SimulatedLease imported = lease(1, 0);
     grant(imported);
     bothHold(imported.withVariableLine(2));
-    RelayVariables variables = simulation.feeder(0).variables;
-    simulation.feeder(1).kill();
-    simulation.servers.subList(urls, 2).clear();
+    RelayVariables variables = feeder(0).variables;
+    feeder(1).kill();
+    servers.subList(urls, 2).clear();
 
-    simulation.startFeeder(0, /* losesState= */ true);
-    simulation.feeder(0).variables = isSingleWriter ? variables.withSingleWriter() : variables;
+    startFeeder(0, /* losesState= */ true);
+    feeder(0).variables = isSingleWriter ? variables.withSingleWriter() : variables;
 
     assertLeases(imported.withLine(line));
   }
@@ -57,7 +57,7 @@ final class HaBindingVariablesTest extends SimulatedPairTestBase {
     SimulatedLease requested = lease(1, 0);
     bothHold(requested.withVariableLine(2));
 
-    simulation.reconcile(0);
+    reconcile(0);
 
     assertLeases(requested.withLine(2));
   }
@@ -68,7 +68,7 @@ final class HaBindingVariablesTest extends SimulatedPairTestBase {
     SimulatedLease older = lease(1, 100);
     bothHold(older.withVariableLine(2));
 
-    simulation.reconcile(0);
+    reconcile(0);
 
     assertLeases(older.withLine(2));
   }

@@ -34,10 +34,10 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   void followFile() throws IOException {
     Files.writeString(file, LeaseRowFormatter.HEADER + "\n");
     for (int host = 0; host < 2; host++) {
-      simulation.feeder(host).follow(file);
-      simulation.feeder(host).receive(false); // ends the frequent reconciliations after a start
+      feeder(host).follow(file);
+      feeder(host).receive(false); // ends the frequent reconciliations after a start
     }
-    simulation.pass(1);
+    pass(1);
   }
 
   private void append(Stream<String> rows) throws IOException {
@@ -71,13 +71,11 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   }
 
   private Set<KeaRequirement> failedChecks(int host) {
-    return simulation.feeder(host).engine().missed().problems().keySet();
+    return feeder(host).engine().missed().problems().keySet();
   }
 
   private List<Integer> reconciliations() {
-    return List.of(
-        simulation.feeder(0).completeReconciliations(),
-        simulation.feeder(1).completeReconciliations());
+    return List.of(feeder(0).completeReconciliations(), feeder(1).completeReconciliations());
   }
 
   private void assertKeaIsLeftAlone(List<Integer> reconciliationsBefore) {
@@ -104,14 +102,14 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
       SimulatedLease[] granted = leases(1, 30);
       write(granted);
       report(granted);
-      simulation.pass(35);
+      pass(35);
       SimulatedLease[] released =
           Stream.of(granted)
               .map(lease -> lease.withState(State.RELEASED))
               .toArray(SimulatedLease[]::new);
       write(released);
       report(released);
-      simulation.pass(10);
+      pass(10);
     }
 
     assertLeases();
@@ -124,9 +122,9 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
     SimulatedLease[] granted = leases(1, 100);
     write(granted);
     flood();
-    simulation.pass(45);
+    pass(45);
     report(granted);
-    simulation.pass(120);
+    pass(120);
 
     assertLeases(granted);
     assertKeaIsLeftAlone(before);
@@ -136,12 +134,12 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   void feederOfTheSourceIsBehind_leavesKeaAlone() throws IOException {
     List<Integer> before = reconciliations();
     SimulatedLease[] granted = leases(1, 10);
-    simulation.cluster.lagMillis = 10_000;
+    cluster.lagMillis = 10_000;
     write(granted);
-    simulation.pass(300);
+    pass(300);
     report(granted);
-    simulation.pass(5);
-    simulation.cluster.lagMillis = 0;
+    pass(5);
+    cluster.lagMillis = 0;
 
     assertLeases(granted);
     assertKeaIsLeftAlone(before);
@@ -149,20 +147,20 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
 
   @Test
   void stormWithoutUpdates_isReconciledAndThenReportedAsMissingLeases() throws IOException {
-    simulation.feeder(0).kill();
+    feeder(0).kill();
     write(leases(1, 10));
     flood();
     write(leases(11, 20));
-    simulation.pass(90);
-    assertThat(simulation.leases()).hasSize(20);
+    pass(90);
+    assertThat(leases()).hasSize(20);
     assertThat(failedChecks(1)).isEmpty();
 
     write(leases(21, 30));
     flood();
-    simulation.pass(90);
+    pass(90);
     assertThat(failedChecks(1)).containsExactly(KeaRequirement.MISSED_GRANTS);
 
-    simulation.pass(180);
+    pass(180);
     assertThat(failedChecks(1)).doesNotContain(KeaRequirement.MISSED_GRANTS);
   }
 
@@ -174,7 +172,7 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
     for (int round = 0; round < 4; round++) {
       append(Stream.of(leases(2, 10)).map(SimulatedLease::toRow));
       append(Stream.of(lease(1, 0).withClient(99).withState(State.RELEASED).toRow()));
-      simulation.pass(60);
+      pass(60);
     }
 
     assertLeases(own);
@@ -197,12 +195,12 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   void deletionsWhileKeasClockIsAhead_areIgnored() throws IOException {
     SimulatedLease[] granted = leases(1, 2);
     grant(granted);
-    simulation.cluster.skewMillis = 3_600_000;
+    cluster.skewMillis = 3_600_000;
     delete(granted[0]);
     assertLeases(granted);
 
-    simulation.cluster.skewMillis = 0;
-    simulation.pass(5);
+    cluster.skewMillis = 0;
+    pass(5);
     delete(granted[1]);
     assertLeases(granted[0]);
   }
@@ -232,10 +230,10 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
     write(granted);
     report(granted);
     flood();
-    simulation.pass(59);
+    pass(59);
     SimulatedLease renewed = lease(1, 0);
     write(renewed);
-    simulation.pass(2);
+    pass(2);
     report(renewed);
 
     assertLeases(renewed);
@@ -248,9 +246,9 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
     grant(granted);
     List<Integer> before = reconciliations();
     delete(Stream.of(granted).limit(10).toArray(SimulatedLease[]::new));
-    simulation.pass(1);
+    pass(1);
     delete(Stream.of(granted).skip(10).toArray(SimulatedLease[]::new));
-    simulation.pass(120);
+    pass(120);
 
     assertThat(first.lookups).isZero();
     assertThat(reconciliations()).containsExactly(before.get(0) + 1, before.get(1) + 1);
@@ -259,21 +257,21 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
   @Test
   void grantsKeepMissing_failTheCheckUntilUpdatesArrive() throws IOException {
     // Otherwise either feeder could win each correction, and count it.
-    simulation.startFeeder(0, false);
-    simulation.feeder(0).receive(false);
-    simulation.pass(30);
+    startFeeder(0, false);
+    feeder(0).receive(false);
+    pass(30);
     write(leases(1, 5));
-    simulation.pass(70);
+    pass(70);
     assertThat(failedChecks(1)).as("as during a restart of a feeder").isEmpty();
 
     write(leases(6, 6));
-    simulation.pass(15);
+    pass(15);
     assertThat(failedChecks(1)).containsExactly(KeaRequirement.UPDATE_PATH);
 
     SimulatedLease delivered = lease(7, 0);
     write(delivered);
     report(delivered);
-    simulation.pass(200);
+    pass(200);
     assertThat(failedChecks(1)).isEmpty();
   }
 
@@ -284,10 +282,10 @@ final class HaLeaseFileTest extends SimulatedPairTestBase {
       bothHold(added);
       append(Stream.of(added.toRow().replaceFirst("\\{.*}", "")));
       write(lease(100 + number, 600));
-      simulation.pass(30);
+      pass(30);
     }
 
-    assertThat(simulation.leases()).hasSize(20);
+    assertThat(leases()).hasSize(20);
     assertThat(failedChecks(0)).isEmpty();
   }
 }

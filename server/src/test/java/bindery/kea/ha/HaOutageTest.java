@@ -13,11 +13,11 @@ final class HaOutageTest extends SimulatedPairTestBase {
 
   @Test
   void reconciliationThatWaitedForTheCluster_doesNotDelayTheNext() {
-    simulation.feeder(1).kill();
-    SimulatedFeeder feeder = simulation.feeder(0);
+    feeder(1).kill();
+    SimulatedFeeder feeder = feeder(0);
     feeder.loseCluster(Duration.ofMinutes(5));
     feeder.openGap();
-    simulation.pass(310);
+    pass(310);
 
     SimulatedLease missed = lease(1, 0);
     bothHold(missed);

@@ -26,14 +26,14 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     SimulatedLease renewed = lease(4, 100);
     report(released, lease(3, 100), renewed);
     reportDeleted(released, renewed);
-    simulation.pass(10);
+    pass(10);
     SimulatedLease older = lease(3, 300).withClient(9);
     SimulatedLease beforeRenewal = lease(4, 300);
     bothHold(released, older, beforeRenewal);
-    simulation.startFeeder(0, losesState);
+    startFeeder(0, losesState);
     assertLeases(released, older, beforeRenewal);
-    assertThat(simulation.trace()).doesNotContain("sweep");
-    simulation.servers.forEach(kea -> kea.leases.remove(4));
+    assertThat(trace()).doesNotContain("sweep");
+    servers.forEach(kea -> kea.leases.remove(4));
     reportDeleted(beforeRenewal);
     assertLeases(released, older);
   }
@@ -45,7 +45,7 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     grant(other, lease(2, 50));
     first.put(lease(2, 100).withState(SimulatedLease.State.DECLINED));
     second.put(lease(2, 200));
-    simulation.reconcile(0);
+    reconcile(0);
     assertLeases(other);
   }
 
@@ -56,22 +56,22 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     SimulatedLease older = lease(2, 300);
     first.put(newer);
     second.put(older);
-    simulation.reconcile(0);
-    simulation.startFeeder(0, losesState);
+    reconcile(0);
+    startFeeder(0, losesState);
     assertLeases(newer);
     assertThat(first.lookups).isZero();
     first.put(older);
-    simulation.startFeeder(0, losesState);
+    startFeeder(0, losesState);
     assertLeases(older);
   }
 
   @Test
   void lease_datedAheadBeforeStateLoss_followsOlderRenewal() {
     second.put(lease(2, -900));
-    simulation.reconcile(0);
+    reconcile(0);
     SimulatedLease renewal = lease(2, 0);
     second.put(renewal);
-    simulation.startFeeder(0, true);
+    startFeeder(0, true);
     assertLeases(renewal);
   }
 
@@ -82,11 +82,11 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     grant(renewal);
     SimulatedLease ahead = lease(2, -900);
     second.put(ahead);
-    simulation.feeder(0).engine().loop().requestReconciliation();
-    for (int step = 0; step < 100 && !simulation.leases().contains(ahead); step++) {
-      simulation.time.sleep(Duration.ofMillis(100));
+    feeder(0).engine().loop().requestReconciliation();
+    for (int step = 0; step < 100 && !leases().contains(ahead); step++) {
+      time.sleep(Duration.ofMillis(100));
     }
-    assertThat(simulation.leases()).containsExactly(ahead);
+    assertThat(leases()).containsExactly(ahead);
     second.put(renewal);
     assertLeases(renewal);
   }
@@ -95,10 +95,10 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void renewal_staleAfterClockCorrection_isFedAgain(boolean wasAhead) {
-    simulation.servers.forEach(kea -> kea.clockAheadSeconds = wasAhead ? 900 : 0);
-    simulation.pass(20);
+    servers.forEach(kea -> kea.clockAheadSeconds = wasAhead ? 900 : 0);
+    pass(20);
     grant(lease(2, -first.clockAheadSeconds));
-    simulation.servers.forEach(kea -> kea.clockAheadSeconds -= 900);
+    servers.forEach(kea -> kea.clockAheadSeconds -= 900);
     SimulatedLease renewal = lease(2, -first.clockAheadSeconds);
     grant(renewal);
     assertLeases(renewal);
@@ -113,8 +113,8 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     first.isRunning = false;
     second.leases.headMap(5).clear();
     reportDeleted(released, ahead);
-    simulation.pass(5);
-    simulation.startFeeder(0, true);
+    pass(5);
+    startFeeder(0, true);
     assertLeases(kept);
     first.start();
     assertLeases(released, ahead, kept);
@@ -128,7 +128,7 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     grant(lease(2, 100), other);
     SimulatedLease older = lease(2, 300);
     bothHold(older);
-    simulation.startFeeder(0, true);
+    startFeeder(0, true);
     assertLeases(older, other);
   }
 
@@ -140,7 +140,7 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     SimulatedLease other = lease(1, 100);
     grant(other, lease);
     second.put(lease.withState(SimulatedLease.State.RELEASED));
-    simulation.reconcile(0);
+    reconcile(0);
     assertLeases(other);
     second.put(lease);
     second.start();
@@ -162,14 +162,14 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     grant(reported);
     SimulatedLease older = lease(2, 300);
     first.put(older);
-    simulation.isPartitioned = true;
-    simulation.startFeeder(0, false);
+    isPartitioned = true;
+    startFeeder(0, false);
     report(older);
     assertLeases(reported);
-    assertThat(simulation.feeder(0).hasGap()).isTrue();
-    simulation.isPartitioned = false;
+    assertThat(feeder(0).hasGap()).isTrue();
+    isPartitioned = false;
     assertLeases(reported);
-    assertThat(simulation.feeder(0).hasGap()).isFalse();
+    assertThat(feeder(0).hasGap()).isFalse();
   }
 
   @Test
@@ -178,9 +178,9 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     for (SimulatedLease lease : leases) {
       report(lease(lease.number(), 300));
     }
-    simulation.time.sleep(Duration.ofMillis(900));
+    time.sleep(Duration.ofMillis(900));
 
-    for (SimulatedKea kea : simulation.servers) {
+    for (SimulatedKea kea : servers) {
       kea.leases.clear();
       kea.start();
     }
@@ -203,7 +203,7 @@ final class HaPairRollbackTest extends SimulatedPairTestBase {
     for (SimulatedLease lease : leases) {
       bothHold(lease(lease.number(), 2L * SimulatedLease.LIFETIME_SECONDS));
     }
-    simulation.reconcile(0);
+    reconcile(0);
     assertLeases(leases);
   }
 }

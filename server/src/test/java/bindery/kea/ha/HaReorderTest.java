@@ -26,7 +26,7 @@ final class HaReorderTest extends SimulatedPairTestBase {
     grant(renewal.withState(SimulatedLease.State.RELEASED));
     SimulatedLease next = lease(1, 0).withClient(7);
     grant(next);
-    simulation.reconcile(1);
+    reconcile(1);
     assertLeases(next, secondPrefix);
     assertThat(first.lookups + second.lookups).isZero();
   }
@@ -34,7 +34,7 @@ final class HaReorderTest extends SimulatedPairTestBase {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void end_overtakenByANewGrant_isUndoneByOneLookup(boolean losesResults) {
-    simulation.losesResults = losesResults;
+    this.losesResults = losesResults;
     SimulatedLease lease = lease(9, 0);
     bothHold(lease);
     report(lease);
@@ -61,8 +61,8 @@ final class HaReorderTest extends SimulatedPairTestBase {
     grant(lease);
     first.leases.clear();
     reportDeleted(lease);
-    simulation.pass(9);
-    assertThat(simulation.leases()).isEmpty();
+    pass(9);
+    assertThat(leases()).isEmpty();
     second.leases.clear();
     assertLeases();
   }
@@ -72,7 +72,7 @@ final class HaReorderTest extends SimulatedPairTestBase {
   void end_bypassedKeasQueue_outlastsEachLaterGrant_untilAServerHasTheLease() {
     SimulatedLease lease = lease(9, 0);
     reportDeleted(lease);
-    simulation.pass(24);
+    pass(24);
     report(lease);
     assertLeases();
     report(lease);
@@ -87,18 +87,18 @@ final class HaReorderTest extends SimulatedPairTestBase {
     SimulatedLease other = lease(1, 100);
     bothHold(other);
     SimulatedLease released = lease(9, 5);
-    simulation.startFeeder(0, false);
-    simulation.pass(10);
+    startFeeder(0, false);
+    pass(10);
     report(released);
     assertLeases(other);
-    assertThat(simulation.feeder(0).hasGap()).isFalse();
+    assertThat(feeder(0).hasGap()).isFalse();
   }
 
   @Test
   void move_inTheSecondOfTheGrant_outlastsEachLaterGrant() {
     SimulatedLease lease = lease(9, 0);
     grant(lease.withLine(2));
-    simulation.pass(24);
+    pass(24);
     report(lease);
     assertLeases(lease.withLine(2));
     report(lease);
@@ -111,7 +111,7 @@ final class HaReorderTest extends SimulatedPairTestBase {
     SimulatedLease newer = lease(9, 0).withClient(8);
     grant(lease, newer);
     bothHold(lease.withLine(2));
-    simulation.feeder(1).receive(false, lease.withLine(2));
+    feeder(1).receive(false, lease.withLine(2));
     assertLeases(lease.withLine(2), newer);
   }
 
@@ -123,16 +123,16 @@ final class HaReorderTest extends SimulatedPairTestBase {
     if (wasReported) {
       report(lease);
     }
-    simulation.reconcile(0);
+    reconcile(0);
     bothHold(lease.withLine(2));
-    simulation.startFeeder(0, false);
+    startFeeder(0, false);
     assertLeases(lease.withLine(2));
   }
 
   // Each query to a partitioned server would block all other work for 20 s.
   @Test
   void serverFails_remainingLookupsAreLeftToAReconciliation() {
-    simulation.pass(2); // the failure comes between two polls
+    pass(2); // the failure comes between two polls
     SimulatedLease[] leases =
         IntStream.rangeClosed(1, 10)
             .mapToObj(number -> lease(number, 0))
@@ -140,22 +140,22 @@ final class HaReorderTest extends SimulatedPairTestBase {
     bothHold(leases);
     report(leases);
     reportDeleted(leases);
-    simulation.isPartitioned = true;
-    simulation.pass(20);
+    isPartitioned = true;
+    pass(20);
     assertThat(second.lookups).isEqualTo(1);
-    assertThat(simulation.feeder(0).hasGap()).isTrue();
-    simulation.isPartitioned = false;
+    assertThat(feeder(0).hasGap()).isTrue();
+    isPartitioned = false;
     assertLeases(leases);
   }
 
   @Test
   void checkShowsThatUpdatesDoNotArrive_reconcilesEveryMinute() {
     grant(lease(1, 0));
-    simulation.feeder(1).kill();
-    simulation.feeder(0).engine().unreported().setSuspected(true);
+    feeder(1).kill();
+    feeder(0).engine().unreported().setSuspected(true);
     SimulatedLease unreported = lease(1, 0);
     bothHold(unreported);
-    simulation.pass(30);
+    pass(30);
     assertLeases(unreported);
   }
 }

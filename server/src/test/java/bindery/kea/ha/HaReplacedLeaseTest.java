@@ -25,29 +25,29 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     if (isReported) {
       report(reserved);
     } else {
-      simulation.reconcile(0);
+      reconcile(0);
     }
     assertLeases(reserved);
-    simulation.startFeeder(1, true);
+    startFeeder(1, true);
     assertLeases(reserved);
-    assertThat(simulation.trace()).containsOnlyOnce("sets 1 to Simulated");
+    assertThat(trace()).containsOnlyOnce("sets 1 to Simulated");
   }
 
   @Test
   void restartOfTheStandby_doesNotRestoreTheLease() {
     SimulatedLease reserved = replaceOnFirstServer();
 
-    simulation.restartServer(1);
+    restartServer(1);
 
     assertLeases(reserved);
-    assertThat(simulation.trace()).containsOnlyOnce("sets 1 to Simulated");
+    assertThat(trace()).containsOnlyOnce("sets 1 to Simulated");
   }
 
   @Test
   void restartOfThePrimary_whichFetchesTheOldCopy_doesNotRestoreTheLease() {
     SimulatedLease reserved = replaceOnFirstServer();
 
-    simulation.restartServer(0);
+    restartServer(0);
 
     assertThat(first.leases).containsKey(1);
     assertLeases(reserved);
@@ -57,7 +57,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
   void releaseOfTheNewPrefix_doesNotRestoreTheLease() {
     grant(replaceOnFirstServer().withState(SimulatedLease.State.RELEASED));
 
-    simulation.reconcile(0);
+    reconcile(0);
 
     assertLeases();
   }
@@ -68,7 +68,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     SimulatedLease renewed = lease(1, 0);
     second.put(renewed);
 
-    simulation.restartServer(1);
+    restartServer(1);
 
     assertLeases(renewed, reserved);
   }
@@ -93,18 +93,18 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
 
   @Test
   void grantsOfPartitionedServers_areBothKept() {
-    simulation.servers.forEach(kea -> kea.unsentUpdates++);
+    servers.forEach(kea -> kea.unsentUpdates++);
     SimulatedLease older = lease(1, 10);
     SimulatedLease newer = lease(2, 0).withClient(1);
     second.put(older);
     bothHold(newer);
-    simulation.reconcile(0);
+    reconcile(0);
     assertLeases(older, newer);
   }
 
   @Test
   void grantOfAPartitionedServer_outlastsTheEndOfAnotherClientsLease() {
-    simulation.servers.forEach(kea -> kea.unsentUpdates++);
+    servers.forEach(kea -> kea.unsentUpdates++);
     SimulatedLease ofOtherClient = lease(1, 5).withClient(3);
     SimulatedLease older = lease(1, 10);
     SimulatedLease newer = lease(2, 0).withClient(1);
@@ -113,7 +113,7 @@ final class HaReplacedLeaseTest extends SimulatedPairTestBase {
     second.put(older);
     grant(newer);
 
-    simulation.reconcile(0);
+    reconcile(0);
 
     assertLeases(older, newer);
   }

@@ -16,15 +16,15 @@ final class HaStartupTest extends SimulatedPairTestBase {
 
   @Test
   void start_beforeKea_warnsOnlyAfterAMinute() {
-    simulation.feeder(1).kill();
-    simulation.servers.forEach(kea -> kea.isRunning = false);
+    feeder(1).kill();
+    servers.forEach(kea -> kea.isRunning = false);
 
     try (CapturedLog log = new CapturedLog(KeaServerMonitor.class)) {
-      simulation.startFeeder(0, false);
-      simulation.pass(50);
+      startFeeder(0, false);
+      pass(50);
       assertThat(log.lines()).isEmpty();
 
-      simulation.pass(30);
+      pass(30);
       assertThat(log.lines()).singleElement().asString().contains("event=kea_silent");
     }
   }

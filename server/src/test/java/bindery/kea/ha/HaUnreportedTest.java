@@ -17,22 +17,22 @@ final class HaUnreportedTest extends SimulatedPairTestBase {
 
   @BeforeEach
   void grantWhileThePrimarysFeederIsStopped() {
-    simulation.feeder(0).kill();
+    feeder(0).kill();
     bothHold(lease(1, 0));
-    simulation.pass(HOUR);
+    pass(HOUR);
     assertThat(hasUnreportedLeases()).isTrue();
   }
 
   private boolean hasUnreportedLeases() {
-    return simulation.feeder(1).engine().unreported().hasUnreportedLeases();
+    return feeder(1).engine().unreported().hasUnreportedLeases();
   }
 
   @Test
   void updatesReachTheOtherFeeder_endsAfterAnHour() {
-    simulation.startFeeder(0, false);
-    simulation.pass(30);
+    startFeeder(0, false);
+    pass(30);
     grant(lease(2, 0));
-    simulation.pass(HOUR + 120);
+    pass(HOUR + 120);
 
     assertThat(hasUnreportedLeases()).isFalse();
   }
@@ -40,7 +40,7 @@ final class HaUnreportedTest extends SimulatedPairTestBase {
   @Test
   void noUpdateReachesAnyFeeder_stays() {
     bothHold(lease(2, 0));
-    simulation.pass(2 * HOUR);
+    pass(2 * HOUR);
 
     assertThat(hasUnreportedLeases()).isTrue();
   }

@@ -8,7 +8,6 @@ import bindery.log.v1.Group;
 import bindery.log.v1.GroupResult;
 import bindery.log.v1.Item;
 import bindery.log.v1.OpenSession;
-import bindery.log.v1.RemoveSource;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
@@ -20,8 +19,6 @@ import bindery.v1.ItemResult;
 import bindery.v1.SourceStatus;
 import bindery.v1.StatusResponse;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -36,7 +33,7 @@ final class SimulatedCluster implements AutoCloseable {
   long skewMillis;
 
   private final ApplyFixture store;
-  private VirtualScheduler time =
+  final VirtualScheduler time =
       new VirtualScheduler((ApplyFixture.START + ApplyFixture.NOW) * 1_000);
 
   SimulatedCluster(Path directory) {
@@ -53,23 +50,6 @@ final class SimulatedCluster implements AutoCloseable {
                 .setLagMillis(lagMillis)
                 .setSkewMillis(skewMillis))
         .build();
-  }
-
-  /**
-   * Removes the source and its tombstones, and returns the clock for another run. That is much
-   * faster than opening a new store.
-   */
-  VirtualScheduler reset() {
-    store.apply(Command.newBuilder().setRemoveSource(RemoveSource.newBuilder().setSource(SOURCE)));
-    store.stepAll();
-    time =
-        new VirtualScheduler(
-            time.instant().truncatedTo(ChronoUnit.DAYS).plus(Duration.ofDays(40)).toEpochMilli());
-    advanceClock();
-    for (int step = 0; !store.purge().getDone(); step++) {
-      assertThat(step).as("purge steps").isLessThan(100);
-    }
-    return time;
   }
 
   private void advanceClock() {

@@ -35,7 +35,7 @@ final class SimulatedFeeder implements ClusterFeed {
 
   RelayVariables variables = RelayVariables.NONE;
 
-  private final HaSimulation simulation;
+  private final SimulatedPairTestBase pair;
   private final VirtualScheduler time;
   private final HaContext context;
   private final HaEngine engine;
@@ -46,20 +46,20 @@ final class SimulatedFeeder implements ClusterFeed {
   private int completeReconciliations;
   private boolean isKilled;
 
-  SimulatedFeeder(HaSimulation simulation, HaOptions options, List<KeaServer> servers)
+  SimulatedFeeder(SimulatedPairTestBase pair, HaOptions options, List<KeaServer> servers)
       throws IOException {
-    this.simulation = simulation;
-    time = simulation.time;
+    this.pair = pair;
+    time = pair.time;
     context = HaContext.open(options, new PrometheusRegistry(), time, () -> variables);
-    session = simulation.cluster.open(options.feeder());
+    session = pair.cluster.open(options.feeder());
     engine =
         HaEngine.create(
             options,
-            simulation.limits,
+            pair.limits,
             context,
             servers,
             this,
-            simulation.cluster::status,
+            pair.cluster::status,
             (outcome, updated) ->
                 completeReconciliations += outcome == KeaReconciler.Outcome.WHOLE ? 1 : 0,
             () -> true);
@@ -142,12 +142,12 @@ final class SimulatedFeeder implements ClusterFeed {
             .setSourceClockMillis(context.keaClock().knownMillis());
     nextSequence += items.size();
     inFlight++;
-    lastCommitMillis = Math.max(lastCommitMillis, time.millis() + simulation.commitDelayMillis());
+    lastCommitMillis = Math.max(lastCommitMillis, time.millis() + pair.commitDelayMillis());
     time.schedule(
         lastCommitMillis - time.millis(),
         () -> {
           if (!isKilled) {
-            List<ItemResult> results = simulation.commit(group, items, isFromKea);
+            List<ItemResult> results = pair.commit(group, items, isFromKea);
             time.schedule(WAIT.toMillis(), () -> acknowledge(entry, results));
           }
         });
@@ -161,7 +161,7 @@ final class SimulatedFeeder implements ClusterFeed {
   }
 
   private boolean isFull() {
-    return inFlight >= simulation.limits.queued();
+    return inFlight >= pair.limits.queued();
   }
 
   @Override

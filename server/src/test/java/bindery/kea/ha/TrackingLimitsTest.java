@@ -30,10 +30,10 @@ final class TrackingLimitsTest extends SimulatedPairTestBase {
             .map(lease -> lease(lease.number(), 900).withClient(100 + lease.number()))
             .toArray(SimulatedLease[]::new);
     bothHold(older);
-    int before = simulation.feeder(0).completeReconciliations();
-    simulation.reconcile(0);
+    int before = feeder(0).completeReconciliations();
+    reconcile(0);
     assertLeases(older);
-    assertThat(simulation.feeder(0).completeReconciliations()).isEqualTo(before + 1);
+    assertThat(feeder(0).completeReconciliations()).isEqualTo(before + 1);
   }
 
   @Test
@@ -48,6 +48,6 @@ final class TrackingLimitsTest extends SimulatedPairTestBase {
       assertLeases(leases);
       assertThat(log.lines()).anyMatch(line -> line.contains("wait to be compared with Kea"));
     }
-    assertThat(simulation.feeder(0).hasGap()).isFalse();
+    assertThat(feeder(0).hasGap()).isFalse();
   }
 }

@@ -2,22 +2,24 @@ package bindery.simulator.day;
 
 import bindery.simulator.judge.Promise;
 import bindery.simulator.judge.Promises;
+import bindery.simulator.kea.HaUpdate;
 import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.Lease;
+import bindery.simulator.world.Leaseholder;
+import bindery.simulator.world.Ledger;
+import bindery.simulator.world.Population;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Plays the DHCPv6 clients, and records their Replies as {@link Promises}. A client renews after
- * half of the lifetime, and asks again in the next tick if it gets no Reply. Odd numbers start on
- * link 2, and even ones on link 1.
+ * Lets the customers talk to the models of Kea. A client that gets no Reply asks again in the next
+ * tick.
  */
 final class Clients {
-  private static final int NEVER = Integer.MAX_VALUE;
   private static final int FIRST_CLIENT_OF_NEW_LINK = 300;
   private static final int FIRST_TEST_CLIENT = 500;
   private static final int SHORT_TIMER_PERCENT = 30;
@@ -27,7 +29,7 @@ final class Clients {
 
   private final Site site;
   private final Promises promises;
-  private final Map<Integer, Client> customers = new TreeMap<>();
+  private final Population<Client> customers = new Population<>(this::newClient);
   // The number of customers that each had.
   private final Map<Integer, Integer> abandonedLinks = new TreeMap<>();
   private int nextClientOfNewLink = FIRST_CLIENT_OF_NEW_LINK;
@@ -45,26 +47,19 @@ final class Clients {
     }
   }
 
-  private static final class Client {
-    final int number;
+  private static final class Client extends Leaseholder<Promise> {
     int link;
     int port;
     int loopsUntil; // until then, it also asks between the ticks
-    int due = NEVER; // when it next asks for a lease
-    @Nullable Promise promise;
 
-    Client(int number, int link) {
-      this.number = number;
-      this.link = link;
+    Client(int number, Ledger<Promise> ledger) {
+      super(number, ledger);
+      link = linkOf(number);
       port = number;
     }
 
-    Client(int number) {
-      this(number, 1 + number % 2);
-    }
-
-    boolean isPresent() {
-      return due != NEVER;
+    Optional<Integer> prefixAt(int time) {
+      return grants().stream().filter(it -> it.isUsedAt(time)).map(Promise::prefix).findFirst();
     }
   }
 
@@ -77,105 +72,155 @@ final class Clients {
     return site.agenda().now();
   }
 
-  private Client customer(int number) {
-    return customers.computeIfAbsent(number, Client::new);
+  private Client newClient(int number) {
+    return new Client(number, promises.ledger());
   }
 
   /** Lets each client ask whose time has come. */
   void askIfDue() {
-    for (Client client : customers.values()) {
-      if (client.due <= now()) {
-        ask(client, site.serverOf(client.link));
-      }
-    }
+    customers.due(now()).forEach(this::ask);
   }
 
   /** Lets each client ask that is in a loop. Returns whether there is one. */
   boolean askIfLooping() {
     List<Client> looping =
-        customers.values().stream()
+        customers.all().stream()
             .filter(client -> client.isPresent() && client.loopsUntil > now())
             .toList();
-    looping.forEach(client -> ask(client, site.serverOf(client.link)));
+    looping.forEach(this::ask);
     return !looping.isEmpty();
+  }
+
+  private void ask(Client client) {
+    ask(client, site.serverOf(client.link));
   }
 
   /** Sends a Request, Renew or Rebind. */
   private void ask(Client client, Optional<KeaModel> server) {
-    Promise held = client.promise != null && client.promise.isUsedAt(now()) ? client.promise : null;
-    int hint = held == null ? KeaModel.NO_HINT : held.prefix();
+    int number = client.number();
+    int hint = client.prefixAt(now()).orElse(KeaModel.NO_HINT);
     Lease lease =
-        server
-            .flatMap(kea -> kea.grant(client.number, client.link, hint, client.port))
-            .orElse(null);
+        server.flatMap(kea -> kea.grant(number, client.link, hint, client.port)).orElse(null);
     if (lease == null) {
-      client.due = now() + Day.TICK;
+      client.askAt(now() + Day.TICK);
       return;
     }
-    if (held != null && held.prefix() == lease.prefix()) {
-      promises.extend(held, lease, server.orElseThrow(), client.port, now());
-    } else {
-      stopUsingPrefix(client); // the Reply has the old prefix with a lifetime of 0
-      client.promise =
-          promises.begin(
-              lease, server.orElseThrow(), client.port, client.number < FIRST_TEST_CLIENT, now());
+    if (lease.prefix() != hint) {
+      client.abandon(now()); // the Reply has the old prefix with a lifetime of 0
     }
-    int percent = hasTwoTimers && client.number % 3 != 0 ? SHORT_TIMER_PERCENT : 50;
-    client.due = now() + (int) (lease.valid() * percent / 100);
-  }
-
-  private void stopUsingPrefix(Client client) {
-    if (client.promise != null) {
-      client.promise.abandon(now());
-      client.promise = null;
+    Promise promise =
+        new Promise(lease, server.orElseThrow(), client.port, number < FIRST_TEST_CLIENT, now());
+    promises.recordReply(promise);
+    client.accept(promise);
+    if (hasTwoTimers && number % 3 != 0) {
+      client.askAt(now() + lease.valid() * SHORT_TIMER_PERCENT / 100);
     }
   }
 
   private void leave(Client client, Optional<KeaModel> releasesAt) {
-    Promise held = client.promise;
-    if (held != null && held.isUsedAt(now())) {
-      releasesAt
-          .flatMap(kea -> kea.release(client.number, held.prefix()))
-          .ifPresent(row -> promises.release(row, now()));
+    Optional<Lease> row =
+        client
+            .prefixAt(now())
+            .flatMap(prefix -> releasesAt.flatMap(kea -> kea.release(client.number(), prefix)));
+    if (row.isPresent()) {
+      promises.recordRelease(row.get(), now());
+      client.release(now());
+    } else {
+      client.abandon(now());
     }
-    stopUsingPrefix(client);
-    client.due = NEVER;
   }
 
   void arrive(int number) {
-    if (!customer(number).isPresent()) {
-      customer(number).due = now();
+    if (!customers.get(number).isPresent()) {
+      customers.get(number).askAt(now());
     }
   }
 
   void release(int number) {
-    leave(customer(number), site.serverOf(customer(number).link));
+    leave(customers.get(number), site.serverOf(customers.get(number).link));
   }
 
   void vanish(int number) {
-    leave(customer(number), Optional.empty());
+    leave(customers.get(number), Optional.empty());
   }
 
   void redial(int number) {
-    if (customer(number).isPresent()) {
+    if (customers.get(number).isPresent()) {
       release(number);
-      customer(number).due = now() + Day.TICK;
+      customers.get(number).askAt(now() + Day.TICK);
     }
   }
 
   void reboot(int number) {
-    if (customer(number).isPresent()) {
-      customer(number).due = now();
+    if (customers.get(number).isPresent()) {
+      customers.get(number).askAt(now());
     }
   }
 
   void changePort(int number) {
-    customer(number).port ^= MOVED_PORT;
+    customers.get(number).port ^= MOVED_PORT;
     reboot(number);
   }
 
+  /** Runs two exchanges in one second, and delays the update of the first. */
+  void overtake(int number, String exchanges, boolean delaysPartner, int seconds) {
+    Client client = customers.get(number);
+    Optional<KeaModel> server = site.serverOf(client.link);
+    if (server.isEmpty()) {
+      return;
+    }
+    Runnable ask = () -> ask(client);
+    Runnable release = () -> release(number);
+    Runnable delivery =
+        server.get().holdUpdates(exchanges.equals("return") ? release : ask, delaysPartner);
+    client.port ^= exchanges.equals("move") ? MOVED_PORT : 0;
+    (exchanges.equals("release") ? release : ask).run();
+    if (seconds == 0) {
+      delivery.run();
+    } else {
+      site.agenda().after(seconds, delivery);
+    }
+  }
+
+  /** Changes a client's lease on each running server, as a command does. Kea sends no update. */
+  void changeLease(int number, Function<Lease, HaUpdate> change) {
+    for (Promise grant : customers.get(number).grants()) {
+      site.hosts()
+          .forEach(
+              host -> host.runningKea().ifPresent(kea -> kea.apply(change.apply(grant.row()))));
+    }
+  }
+
+  void backdateLease(int number, int seconds) {
+    int other = newTestClient();
+    changeLease(
+        number,
+        old ->
+            new HaUpdate(
+                new Lease(
+                    old.prefix(),
+                    other,
+                    old.cltt() - seconds,
+                    old.valid(),
+                    old.state(),
+                    old.port()),
+                false));
+  }
+
+  void reserve(int number) {
+    Client client = customers.get(number);
+    Optional<KeaModel> server = site.serverOf(client.link);
+    for (Promise grant : client.grants()) {
+      if (server.filter(kea -> kea.holds(grant.row())).isPresent()) {
+        server.get().apply(new HaUpdate(grant.row(), true));
+        client.abandon(now());
+        ask(client);
+      }
+    }
+  }
+
   void visitOtherServer(int number) {
-    Client client = customer(number);
+    Client client = customers.get(number);
     Optional<KeaModel> other = site.otherThan(site.hostOf(client.link)).runningKea();
     if (client.isPresent() && other.isPresent()) {
       ask(client, other);
@@ -186,7 +231,7 @@ final class Clients {
   void populate(int link, int count) {
     for (int i = 0; i < count; i++) {
       int number = nextClientOfNewLink++;
-      customers.put(number, new Client(number, link));
+      customers.get(number).link = link;
       arrive(number);
     }
   }
@@ -195,13 +240,13 @@ final class Clients {
   void addNewcomers(int count) {
     IntStream.rangeClosed(1, Day.NEWCOMERS)
         .map(index -> site.day().customers() + index)
-        .filter(number -> !customers.containsKey(number))
+        .filter(number -> !customers.contains(number))
         .limit(count)
         .forEach(this::arrive);
   }
 
   private List<Client> customersOn(int link) {
-    return customers.values().stream().filter(client -> client.link == link).toList();
+    return customers.all().stream().filter(client -> client.link == link).toList();
   }
 
   /** Returns whether all customers of a link have left or moved, and they were at least so many. */
@@ -219,14 +264,16 @@ final class Clients {
   void moveAll(int fromLink, int toLink) {
     abandonedLinks.put(fromLink, customersOn(fromLink).size());
     for (Client client : customersOn(fromLink)) {
-      stopUsingPrefix(client);
       client.link = toLink;
-      reboot(client.number);
+      if (client.isPresent()) {
+        client.abandon(now());
+        client.askAt(now());
+      }
     }
   }
 
   void loopFor(int number, int seconds) {
-    customer(number).loopsUntil = now() + seconds;
+    customers.get(number).loopsUntil = now() + seconds;
   }
 
   void shortenSomeTimers(boolean reconnectsAll) {
@@ -237,20 +284,20 @@ final class Clients {
   }
 
   void rebootAll() {
-    customers.keySet().forEach(this::reboot);
+    customers.all().forEach(client -> reboot(client.number()));
   }
 
   /** Gives a customer its first lease, before the day starts. */
   void connect(int number, KeaModel server) {
-    ask(customer(number), Optional.of(server));
+    ask(customers.get(number), Optional.of(server));
   }
 
   /** Lets the clients of a link react to a new server. Half of them need a tick to notice. */
   void onServerChanged(int link, Reaction reaction) {
-    for (Client client : customers.values()) {
+    for (Client client : customers.all()) {
       if (client.link == link && client.isPresent() && reaction != Reaction.AT_T1) {
         client.port ^= reaction == Reaction.NEW_PORTS ? NEW_ROUTER_PORT : 0;
-        client.due = Math.min(client.due, now() + Day.TICK * (client.number / 2 % 2));
+        client.askAt(Math.min(client.due(), now() + Day.TICK * (client.number() / 2 % 2)));
       }
     }
   }
@@ -262,7 +309,7 @@ final class Clients {
 
   /** Lets a new test client ask a host once, and returns the action with which it releases. */
   Runnable test(Host host) {
-    Client client = new Client(newTestClient());
+    Client client = newClient(newTestClient());
     ask(client, host.runningKea());
     return () -> leave(client, host.runningKea());
   }

@@ -1,6 +1,6 @@
 package bindery.simulator.day;
 
-import bindery.simulator.judge.Judge;
+import bindery.simulator.judge.DayScorer;
 import bindery.simulator.kea.Lease;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -34,8 +34,11 @@ public record Day(
     boolean hasAffinity,
     int seconds,
     List<Event> events) {
+  /** From this seed on, each day is an {@link HaDay}. */
+  public static final long FIRST_HA_SEED = 1_000_001;
+
   /** Events happen at multiples of this many seconds. */
-  static final int TICK = Judge.SAMPLE_SECONDS;
+  static final int TICK = DayScorer.SAMPLE_SECONDS;
 
   /** The number of clients that have no lease at the start of the day, but may arrive. */
   static final int NEWCOMERS = 12;
@@ -88,6 +91,9 @@ public record Day(
 
   /** Draws the day of a seed. */
   public static Day of(long seed) {
+    if (seed >= FIRST_HA_SEED) {
+      return HaDay.of(seed);
+    }
     SplittableRandom random = new SplittableRandom(seed);
     int lifetime = pick(random, List.of(600, 600, 1_200, 1_200, HOUR, 4 * HOUR, 168 * HOUR));
     boolean hasAffinity = random.nextInt(3) > 0;
@@ -121,7 +127,7 @@ public record Day(
     return new Day(setup, clientsPerLink, pool, lifetime, hasAffinity, seconds, events);
   }
 
-  private static <T> T pick(SplittableRandom random, List<T> values) {
+  static <T> T pick(SplittableRandom random, List<T> values) {
     return values.get(random.nextInt(values.size()));
   }
 

@@ -2,15 +2,18 @@ package bindery.simulator.day;
 
 import bindery.base.DurableFiles;
 import bindery.simulator.cluster.SimulatedNode;
-import bindery.simulator.judge.Judge;
+import bindery.simulator.judge.DayScorer;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.judge.Scores;
+import bindery.simulator.judge.ServerComparison;
 import bindery.simulator.judge.Story;
 import bindery.simulator.time.EventLoop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.Set;
 
 /**
  * Plays one day in ticks of 30 s, and has it judged after each tick. Within a tick, the programs
@@ -31,7 +34,8 @@ public final class DayRunner {
   private final SimulatedNode node;
   private final Promises promises = new Promises();
   private final Site site;
-  private final Judge judge;
+  private final DayScorer scorer;
+  private final ServerComparison servers;
   private boolean hasKeaWritten;
 
   private DayRunner(Day day, Path directory, EventLoop loop, SimulatedNode node, Story story) {
@@ -39,7 +43,12 @@ public final class DayRunner {
     this.loop = loop;
     this.node = node;
     site = new Site(day, directory, loop, node, promises, story);
-    judge = new Judge(node, promises, day.isCalm(), day.maintenanceEnd(), story);
+    scorer = new DayScorer(node, promises, day.isCalm(), day.maintenanceEnd(), story);
+    Set<EventKind> separations = EnumSet.of(EventKind.PARTITION, EventKind.STOP_KEA);
+    servers =
+        new ServerComparison(
+            site.hostsServingWith(site.hosts().get(0)).stream().map(Host::kea).toList(),
+            day.events().stream().map(Event::kind).anyMatch(separations::contains));
     site.hosts().forEach(host -> host.kea().onRow(row -> hasKeaWritten = true));
   }
 
@@ -88,8 +97,8 @@ public final class DayRunner {
     } catch (RuntimeException e) {
       loop.reportFailure("the day", e);
     }
-    loop.failures().stream().findFirst().ifPresent(judge::countCrash);
-    return judge.scores();
+    loop.failures().stream().findFirst().ifPresent(scorer::countCrash);
+    return scorer.scores();
   }
 
   private void apply(Event event) {
@@ -112,7 +121,12 @@ public final class DayRunner {
     }
     site.hosts().forEach(Host::afterTick);
     node.runJobs();
-    judge.sample(site.links(), now, now == day.seconds());
+    scorer.sample(site.links(), now, now == day.seconds());
+    for (Event event : day.events()) {
+      if (event.kind() == EventKind.COMPARE && now <= event.time()) {
+        scorer.compare(servers, site.links(), now, now == event.time());
+      }
+    }
   }
 
   private void catchUpWith(int now) {

@@ -12,19 +12,24 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 final class DayTest {
   private static final List<Day> DAYS = LongStream.rangeClosed(1, 1_000).mapToObj(Day::of).toList();
+  private static final List<Day> WITH_HA_DAYS =
+      Stream.concat(
+              DAYS.stream(), LongStream.range(0, 100).mapToObj(i -> Day.of(Day.FIRST_HA_SEED + i)))
+          .toList();
   private static final String SETTINGS =
       "setup=kea-csv clients=14 pool=64 lifetime=600 affinity=true seconds=3600";
 
   @Test
   void parse_textOfADrawnDay_givesTheSameDay() {
-    assertThat(DAYS).allSatisfy(day -> assertThat(Day.parse(day.toString())).isEqualTo(day));
+    assertThat(WITH_HA_DAYS)
+        .allSatisfy(day -> assertThat(Day.parse(day.toString())).isEqualTo(day));
   }
 
   @Test
-  void of_theRatchetsSeeds_drawEveryKindInEachOfItsSetups() {
+  void of_theTestedSeeds_drawEveryKindInEachOfItsSetups() {
     for (Setup setup : Setup.values()) {
       assertThat(
-              DAYS.stream()
+              WITH_HA_DAYS.stream()
                   .filter(day -> day.setup() == setup)
                   .flatMap(day -> day.events().stream())
                   .map(Event::kind)
@@ -88,7 +93,7 @@ final class DayTest {
 
   @Test
   void describe_everyDrawnEvent_isASentenceWithAllItsWords() {
-    assertThat(DAYS.stream().flatMap(day -> day.events().stream()).map(Event::describe))
+    assertThat(WITH_HA_DAYS.stream().flatMap(day -> day.events().stream()).map(Event::describe))
         .allSatisfy(sentence -> assertThat(sentence).doesNotContain("null", "%", "="));
   }
 

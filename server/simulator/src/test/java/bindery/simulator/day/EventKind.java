@@ -6,6 +6,7 @@ import static bindery.simulator.day.Choice.DURATION;
 import static bindery.simulator.day.Choice.FOREVER;
 import static bindery.simulator.day.Choice.HOST;
 import static bindery.simulator.day.Frequency.AT_START;
+import static bindery.simulator.day.Frequency.HA_DAY;
 import static bindery.simulator.day.Frequency.OCCASIONAL;
 import static bindery.simulator.day.Frequency.PLANNED_JOB;
 import static bindery.simulator.day.Frequency.ROUTINE;
@@ -15,10 +16,12 @@ import static bindery.simulator.day.Frequency.TROUBLE;
 import static bindery.simulator.day.Scope.ALL;
 import static bindery.simulator.day.Scope.CSV;
 import static bindery.simulator.day.Scope.HA;
+import static bindery.simulator.day.Scope.HA_PAIR;
 import static bindery.simulator.day.Scope.PAIR;
 import static bindery.simulator.day.Scope.SINGLE;
 
 import bindery.simulator.judge.Labels;
+import bindery.simulator.kea.HaUpdate;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -326,6 +329,54 @@ public enum EventKind {
       Choice.number(1, 3, 12),
       Choice.of("keep=keep it", "release=release it a minute later"),
       Choice.delay(300, 900)),
+
+  // Kea's HA hook, and changes that it does not report
+  OVERTAKE(
+      HA_DAY,
+      HA,
+      "%s %s. The second update overtakes the first, which reaches %s %s",
+      (site, event) ->
+          site.clients()
+              .overtake(
+                  event.number(0), event.values().get(1), event.has("peers"), event.number(3)),
+      CUSTOMER,
+      Choice.of(
+          "release=renews and releases",
+          "return=releases and asks again",
+          "move=renews, and renews through another port"),
+      Choice.of("feeder=the feeder", "peers=all peers"),
+      Choice.delay(0, 30)),
+  PARTITION(
+      HA_DAY,
+      HA_PAIR,
+      "the two hosts cannot reach each other %s. Then only %s synchronizes",
+      (site, event) -> site.failures().partitionFor(event.number(0), site.host(event)),
+      Choice.duration(120, 30, 240),
+      HOST),
+  DELETE_LEASE(
+      HA_DAY,
+      HA,
+      "the operator deletes the lease of %s in Kea",
+      (site, event) ->
+          site.clients().changeLease(event.number(0), lease -> new HaUpdate(lease, true)),
+      CUSTOMER),
+  BACKDATE_LEASE(
+      HA_DAY,
+      HA,
+      "the operator gives the prefix of %s to another client, with a time of ten minutes earlier",
+      (site, event) -> site.clients().backdateLease(event.number(0), 600),
+      CUSTOMER),
+  RESERVE(
+      HA_DAY,
+      HA,
+      "%s gets another prefix by a reservation. Kea deletes the old lease without an update",
+      (site, event) -> site.clients().reserve(event.number(0)),
+      CUSTOMER),
+  COMPARE(
+      HA_DAY,
+      HA,
+      "the cluster must now have the same leases as Kea",
+      (site, event) -> {}), // DayRunner compares at the end of the tick
 
   // Commands
   NEW_SUBNET(

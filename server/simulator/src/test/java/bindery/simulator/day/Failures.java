@@ -1,6 +1,7 @@
 package bindery.simulator.day;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Causes the failures that involve the cluster, the clients or a pair. */
 final class Failures {
@@ -9,6 +10,8 @@ final class Failures {
 
   private final Site site;
   private final Outage clusterFailure;
+  private final Outage partition;
+  private Optional<Host> synchronizing = Optional.empty();
 
   /** Says what the clients do just before a power cut. */
   enum Activity {
@@ -24,6 +27,7 @@ final class Failures {
   Failures(Site site) {
     this.site = site;
     clusterFailure = new Outage(site.agenda(), this::startNode);
+    partition = new Outage(site.agenda(), this::endPartition);
   }
 
   void killNodeFor(int seconds) {
@@ -35,6 +39,17 @@ final class Failures {
   private void startNode() {
     site.story().addEvent("The cluster is up again");
     site.node().start();
+  }
+
+  void partitionFor(int seconds, Host synchronizesAfterwards) {
+    synchronizing = Optional.of(synchronizesAfterwards);
+    site.pair().partition();
+    partition.lastFor(seconds);
+  }
+
+  private void endPartition() {
+    site.story().addEvent("The two hosts can reach each other again");
+    site.pair().reconnect(synchronizing.orElseThrow().kea());
   }
 
   void failPrimary(boolean losesPower, int seconds) {

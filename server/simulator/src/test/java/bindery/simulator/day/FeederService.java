@@ -1,6 +1,7 @@
 package bindery.simulator.day;
 
 import bindery.feeder.FeederEnvironment;
+import bindery.kea.ha.options.TrackingLimits;
 import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.kea.HaUpdate;
 import bindery.simulator.time.Program;
@@ -17,6 +18,9 @@ import java.util.zip.CRC32;
  * feeder does.
  */
 final class FeederService {
+  // On a smaller site, the queue of conflicts is so short that it can overflow.
+  private static final int FEW_CUSTOMERS = 8;
+
   private final Host host;
   private final Site site;
   private final Optional<String> name;
@@ -103,14 +107,17 @@ final class FeederService {
             host.machineId(),
             site::nextRandom);
     // The queue takes one update from every customer, but not three.
-    int queuedMax = 2 * site.day().customers();
+    int customers = site.day().customers();
+    int conflictsMax =
+        customers < FEW_CUSTOMERS ? customers / 2 : TrackingLimits.DEFAULT.conflicts();
+    TrackingLimits limits = new TrackingLimits(conflictsMax, 2 * customers);
     Feeder feeder =
         site.day().setup().usesHa()
             ? new HaFeeder(
                 name.orElseThrow(),
                 host,
                 site.serversKnownTo(host),
-                queuedMax,
+                limits,
                 channel.asServerList(),
                 environment)
             : new CsvFeeder(

@@ -17,7 +17,9 @@ enum Frequency {
   /** Like {@link #TROUBLE}, but decides how the day starts. */
   AT_START(1, 0),
   /** Happens only on a maintenance day, which has exactly one such event. */
-  PLANNED_JOB(1, 1_800);
+  PLANNED_JOB(1, 1_800),
+  /** Happens only on an {@link HaDay}, which chooses the counts and times itself. */
+  HA_DAY(0, 0);
 
   private final int countMax;
   private final int lastSecond;
@@ -34,7 +36,7 @@ enum Frequency {
           case ROUTINE -> 0.6;
           case OCCASIONAL, TROUBLE, AT_START -> trouble;
           case SECOND_HOST, SECOND_HOST_EARLY -> 3.5 * trouble;
-          case PLANNED_JOB -> 0;
+          case PLANNED_JOB, HA_DAY -> 0;
         };
     return random.nextDouble() < chance ? 1 + random.nextInt(countMax) : 0;
   }

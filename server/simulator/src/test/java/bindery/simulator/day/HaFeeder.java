@@ -31,7 +31,7 @@ import java.util.Set;
 
 /**
  * Runs {@code bindery feed kea-ha} as its service does, but without HTTP. Its options have their
- * defaults. Only its queue is smaller, in proportion to the site.
+ * defaults. Only its queues are smaller, in proportion to the site.
  */
 final class HaFeeder implements Feeder, HaTransport {
   private static final InetSocketAddress ADDRESS =
@@ -55,19 +55,18 @@ final class HaFeeder implements Feeder, HaTransport {
    * Creates the feeder.
    *
    * @param keas the servers in {@code --kea}
-   * @param queuedMax the number of updates that its queue holds
    */
   HaFeeder(
       String name,
       Host host,
       List<KeaModelClient> keas,
-      int queuedMax,
+      TrackingLimits limits,
       ServerList servers,
       FeederEnvironment environment) {
     this.keas = keas;
     this.servers = servers;
     this.environment = environment;
-    limits = new TrackingLimits(TrackingLimits.DEFAULT.conflicts(), queuedMax);
+    this.limits = limits;
     options =
         new HaOptions(
             SimulatedNode.SOURCE,

@@ -7,7 +7,8 @@ enum Scope {
   SINGLE,
   PAIR,
   CSV,
-  HA;
+  HA,
+  HA_PAIR;
 
   boolean includes(Setup setup) {
     return switch (this) {
@@ -16,6 +17,7 @@ enum Scope {
       case PAIR -> setup.isPair();
       case CSV -> !setup.usesHa();
       case HA -> setup.usesHa();
+      case HA_PAIR -> setup == Setup.KEA_HA_PAIR;
     };
   }
 }

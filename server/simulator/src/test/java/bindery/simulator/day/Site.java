@@ -154,13 +154,34 @@ final class Site {
 
   /** Returns the server that answers the clients of a link; empty if none does. */
   Optional<KeaModel> serverOf(int link) {
-    return pair.isPresent() ? pair.get().activeServer() : hostOf(link).runningKea();
+    if (pair.isEmpty()) {
+      return hostOf(link).runningKea();
+    }
+    // If both servers answer, the first Reply comes from each in turn.
+    List<KeaModel> active = pair.get().activeServers();
+    return active.isEmpty()
+        ? Optional.empty()
+        : Optional.of(active.get((link + agenda.now() / Day.TICK) % active.size()));
   }
 
   /** Returns the servers that {@code kea-ha} on a host reads. */
   List<KeaModelClient> serversKnownTo(Host feederHost) {
-    return (pair.isPresent() ? hosts() : List.of(feederHost))
-        .stream().map(host -> new KeaModelClient(host.kea(), pair, host::hasPower)).toList();
+    return hostsServingWith(feederHost).stream()
+        .map(host -> new KeaModelClient(host.kea(), pair, () -> reaches(feederHost, host)))
+        .toList();
+  }
+
+  /** Returns the hosts of the pair, or only this host. */
+  List<Host> hostsServingWith(Host host) {
+    return pair.isPresent() ? hosts() : List.of(host);
+  }
+
+  private boolean reaches(Host from, Host to) {
+    return to.hasPower() && (from.equals(to) || !pair.orElseThrow().isPartitioned());
+  }
+
+  KeaPair pair() {
+    return pair.orElseThrow();
   }
 
   void exchangeHeartbeats() {

@@ -38,6 +38,12 @@ public enum Score {
    * once for the source.
    */
   NOISE,
+  /**
+   * The event {@code compare} has found an undone lease, a difference from Kea, an open gap or a
+   * damaged store.
+   */
+  UNREPAIRED,
+
   /** An exception has ended a task of the product or of the simulator. */
   CRASH;
 

@@ -12,7 +12,7 @@ final class ScoreCounter {
   /** The subject of a score that concerns no prefix. */
   static final int WHOLE_SOURCE = 0;
 
-  private static final int FAULT_SAMPLES = 180 / Judge.SAMPLE_SECONDS;
+  private static final int FAULT_SAMPLES = 180 / DayScorer.SAMPLE_SECONDS;
   private static final int EXAMPLES_MAX = 2;
 
   private final Map<Score, Map<Integer, Integer>> samples = new EnumMap<>(Score.class);
@@ -61,11 +61,11 @@ final class ScoreCounter {
     samples.forEach(
         (score, counts) -> {
           int total = counts.values().stream().mapToInt(Integer::intValue).sum();
-          minutes.put(score, total * Judge.SAMPLE_SECONDS / 60.0);
+          minutes.put(score, total * DayScorer.SAMPLE_SECONDS / 60.0);
           if (countFaults(score) > 0) {
             faults.add(score);
           }
         });
-    return new Scores(askedSamples * Judge.SAMPLE_SECONDS / 60, minutes, faults);
+    return new Scores(askedSamples * DayScorer.SAMPLE_SECONDS / 60, minutes, faults);
   }
 }

@@ -52,6 +52,8 @@ public final class KeaModel {
   private final Map<Integer, Integer> nextIndexByLink = new HashMap<>();
   private final List<Consumer<Lease>> rowListeners = new ArrayList<>();
   private final List<Consumer<HaUpdate>> updateListeners = new ArrayList<>();
+  private Consumer<HaUpdate> partner = update -> {};
+  private Consumer<HaUpdate> sender = this::send;
   // When each row was appended to the current lease file, by the monotonic clock.
   private final List<Long> appendedMillis = new ArrayList<>();
   private KeaSettings settings;
@@ -87,6 +89,10 @@ public final class KeaModel {
   /** Calls a listener for each update that the server would send to an HA peer. */
   public void onUpdate(Consumer<HaUpdate> listener) {
     updateListeners.add(listener);
+  }
+
+  void connectPartner(Consumer<HaUpdate> receiver) {
+    partner = receiver;
   }
 
   public Path configFile() {
@@ -267,7 +273,33 @@ public final class KeaModel {
 
   private void commit(HaUpdate update) {
     apply(update);
+    sender.accept(update);
+  }
+
+  private void send(HaUpdate update) {
+    sendToListeners(update);
+    partner.accept(update);
+  }
+
+  private void sendToListeners(HaUpdate update) {
     updateListeners.forEach(listener -> listener.accept(update));
+  }
+
+  /**
+   * Runs an exchange, and returns the action that sends its updates.
+   *
+   * @param delaysPartner false if the partner gets them at once
+   */
+  public Runnable holdUpdates(Runnable exchange, boolean delaysPartner) {
+    List<HaUpdate> held = new ArrayList<>();
+    sender = held::add;
+    exchange.run();
+    sender = this::send;
+    if (delaysPartner) {
+      return () -> held.forEach(this::send);
+    }
+    held.forEach(partner);
+    return () -> held.forEach(this::sendToListeners);
   }
 
   private void store(Lease lease) {

@@ -22,19 +22,19 @@ import java.util.function.BooleanSupplier;
  * takes no time, even if it fails.
  *
  * @param pair empty for a single server, whose mode is {@code passive-backup}
- * @param hasPower whether the server's host is running, and so refuses a connection to a stopped
+ * @param isReachable whether the server's host responds, and so refuses a connection to a stopped
  *     Kea
  */
-public record KeaModelClient(KeaModel kea, Optional<KeaPair> pair, BooleanSupplier hasPower)
+public record KeaModelClient(KeaModel kea, Optional<KeaPair> pair, BooleanSupplier isReachable)
     implements KeaClient {
   private KeaSettings.Ha relationship() {
     return kea.settings().ha().orElseThrow();
   }
 
   private void connect() throws ConnectException {
-    if (!kea.isRunning()) {
+    if (!kea.isRunning() || !isReachable.getAsBoolean()) {
       throw new ConnectException(
-          uri() + (hasPower.getAsBoolean() ? ": connection refused" : ": connection timed out"));
+          uri() + (isReachable.getAsBoolean() ? ": connection refused" : ": connection timed out"));
     }
   }
 
@@ -50,7 +50,7 @@ public record KeaModelClient(KeaModel kea, Optional<KeaPair> pair, BooleanSuppli
 
   @Override
   public boolean refusesConnections() {
-    return !kea.isRunning() && hasPower.getAsBoolean();
+    return !kea.isRunning() && isReachable.getAsBoolean();
   }
 
   @Override

@@ -1,13 +1,14 @@
 package bindery.simulator.kea;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Models a hot-standby pair, with {@code max-unacked-clients} 0. The primary serves, and updates
  * the standby. If one server stops, nobody serves for a minute, and then the other one serves
- * alone. A server that starts takes its partner's newer leases. The two are never partitioned.
+ * alone. A server that starts takes its partner's newer leases. During a partition, both serve
+ * alone after that minute.
  */
 public final class KeaPair {
   private static final int RESPONSE_DELAY_SECONDS_MAX = 60;
@@ -16,6 +17,7 @@ public final class KeaPair {
   private final Member primary;
   private final Member standby;
   private final LongSupplier seconds;
+  private boolean isPartitioned;
 
   private enum State {
     WAITING,
@@ -44,8 +46,8 @@ public final class KeaPair {
     this.primary = new Member(primary);
     this.standby = new Member(standby);
     this.seconds = seconds;
-    primary.onUpdate(update -> send(update, this.primary));
-    standby.onUpdate(update -> send(update, this.standby));
+    primary.connectPartner(update -> send(update, this.primary));
+    standby.connectPartner(update -> send(update, this.standby));
   }
 
   private Member memberOf(KeaModel kea) {
@@ -57,10 +59,31 @@ public final class KeaPair {
   }
 
   private void send(HaUpdate update, Member sender) {
-    if (sender.isIn(State.HOT_STANDBY)) {
+    if (sender.isIn(State.HOT_STANDBY) && reachesPartner(sender)) {
       partnerOf(sender).kea.apply(update);
     } else {
       sender.unsentUpdates++;
+    }
+  }
+
+  private boolean reachesPartner(Member member) {
+    return !isPartitioned && partnerOf(member).kea.isRunning();
+  }
+
+  public boolean isPartitioned() {
+    return isPartitioned;
+  }
+
+  public void partition() {
+    isPartitioned = true;
+  }
+
+  /** Ends a partition. Only one server then takes its partner's newer leases. */
+  public void reconnect(KeaModel synchronizing) {
+    isPartitioned = false;
+    Member member = memberOf(synchronizing);
+    if (member.state == State.PARTNER_DOWN) {
+      member.state = State.WAITING;
     }
   }
 
@@ -75,7 +98,7 @@ public final class KeaPair {
         member.unsentUpdates = 0;
       }
       KeaModel partner = partnerOf(member).kea;
-      if (member.kea.isRunning() && partner.isRunning()) {
+      if (member.kea.isRunning() && reachesPartner(member)) {
         if (member.state == State.WAITING) {
           member.kea.synchronizeFrom(partner);
         }
@@ -87,13 +110,15 @@ public final class KeaPair {
     }
   }
 
-  /** Returns the server that answers clients; empty if none does. */
-  public Optional<KeaModel> activeServer() {
-    if (primary.isIn(State.PARTNER_DOWN)
-        || (primary.isIn(State.HOT_STANDBY) && standby.isIn(State.HOT_STANDBY))) {
-      return Optional.of(primary.kea);
+  /** Returns the servers that answer clients. Only a partition makes them two. */
+  public List<KeaModel> activeServers() {
+    if (!isPartitioned && primary.isIn(State.HOT_STANDBY) && standby.isIn(State.HOT_STANDBY)) {
+      return List.of(primary.kea);
     }
-    return standby.isIn(State.PARTNER_DOWN) ? Optional.of(standby.kea) : Optional.empty();
+    return Stream.of(primary, standby)
+        .filter(it -> it.isIn(State.PARTNER_DOWN))
+        .map(it -> it.kea)
+        .toList();
   }
 
   /** Returns a running server's HA state, as {@code status-get} names it. */
@@ -107,7 +132,7 @@ public final class KeaPair {
 
   boolean isPartnerSilent(KeaModel kea) {
     Member member = memberOf(kea);
-    return !partnerOf(member).kea.isRunning()
+    return !reachesPartner(member)
         && seconds.getAsLong() - member.contactSeconds > HEARTBEAT_SECONDS;
   }
 

@@ -4,20 +4,23 @@ import bindery.model.DhcpTime;
 import bindery.model.Ipv6Prefix;
 import bindery.simulator.kea.Lease;
 import bindery.simulator.time.EventLoop;
+import bindery.simulator.world.Judge;
+import bindery.simulator.world.Sighting;
 import bindery.store.StoreView;
 import bindery.store.history.LeaseTimeline;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Judges who history says held each prefix, in the middle of each sample since the start of the
+ * Scores who history says held each prefix, in the middle of each sample since the start of the
  * day. History may be unknown. Where it is certain, it must be right whenever it is asked.
  */
-final class HistoryJudge {
-  private static final int STEP = Judge.SAMPLE_SECONDS;
+final class HistoryScorer {
+  private static final int STEP = DayScorer.SAMPLE_SECONDS;
   private static final long DAY_START = DhcpTime.ofUnixSeconds(EventLoop.START_SECONDS);
   // Besides these two, a holder is a client's number.
   private static final int NOBODY = 0;
@@ -30,7 +33,7 @@ final class HistoryJudge {
   private final Map<Integer, Map<Integer, Score>> wasWrong = new HashMap<>();
   private int askedSamples;
 
-  HistoryJudge(Promises promises, ScoreCounter counter) {
+  HistoryScorer(Promises promises, ScoreCounter counter) {
     this.promises = promises;
     this.counter = counter;
   }
@@ -40,15 +43,16 @@ final class HistoryJudge {
   }
 
   /**
-   * Judges all prefixes. Unknown times count only at the end of the day, because they can shrink.
+   * Scores all prefixes. Unknown times count only at the end of the day, because they can shrink.
    */
-  void judge(StoreView view, int now, boolean isEndOfDay) {
-    for (int prefix : promises.prefixes()) {
+  void score(StoreView view, int now, boolean isEndOfDay) {
+    for (List<Promise> grants : promises.ledger().byAddress()) {
+      int prefix = grants.get(0).prefix();
       LeaseTimeline timeline =
           view.timeline(
               Ipv6Prefix.parse(Lease.address(prefix) + "/56"), DAY_START, DAY_START + now);
       int[] holders = readHolders(timeline, now);
-      judgeCertain(prefix, holders);
+      scoreCertain(grants, holders);
       if (isEndOfDay) {
         countUnknown(prefix, holders, timeline);
         askedSamples += holders.length;
@@ -81,7 +85,8 @@ final class HistoryJudge {
     }
   }
 
-  private void judgeCertain(int prefix, int[] holders) {
+  private void scoreCertain(List<Promise> grants, int[] holders) {
+    int prefix = grants.get(0).prefix();
     BitSet right = wasRight.computeIfAbsent(prefix, unused -> new BitSet());
     Map<Integer, Score> wrong = wasWrong.computeIfAbsent(prefix, unused -> new HashMap<>());
     for (int sample = 0; sample < holders.length; sample++) {
@@ -90,8 +95,13 @@ final class HistoryJudge {
       if (holder == UNKNOWN) {
         continue;
       }
+      List<Sighting> named =
+          holder == NOBODY
+              ? List.of()
+              : List.of(new Sighting(grants.get(0).lease(), "" + holder, null));
       Optional<Score> error =
-          holder == NOBODY ? checkNobody(prefix, time) : checkHolder(prefix, holder, time);
+          Judge.judgeHistory(grants, named, time - STEP, time + STEP)
+              .map(unused -> classify(grants, holder, time));
       if (error.isEmpty()) {
         right.set(sample);
         continue;
@@ -106,27 +116,18 @@ final class HistoryJudge {
     }
   }
 
-  /** Accepts "nobody" unless a customer used the prefix, within one sample of tolerance. */
-  private Optional<Score> checkNobody(int prefix, int time) {
-    for (Promise promise : promises.of(prefix)) {
-      if (promise.isCustomer && promise.since + STEP <= time && time <= promise.usedUntil - STEP) {
-        return Optional.of(promise.isReadableAt(time) ? Score.WRONG_NOBODY : Score.WRONG_UNFED);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private Optional<Score> checkHolder(int prefix, int holder, int time) {
-    if (promises.find(prefix, holder, time).isPresent()) {
-      return Optional.empty();
+  private Score classify(List<Promise> grants, int holder, int time) {
+    if (holder == NOBODY) {
+      Promise used = Judge.findUnbrokenUse(grants, time - STEP, time + STEP).orElseThrow();
+      return promises.isReadableAt(used, time) ? Score.WRONG_NOBODY : Score.WRONG_UNFED;
     }
     boolean wasEndReadable = true;
-    for (Promise promise : promises.of(prefix)) {
-      if (promise.client == holder && promise.since <= time) {
+    for (Promise promise : grants) {
+      if (promise.row.client() == holder && promise.from() <= time) {
         wasEndReadable = promise.isEndReadable;
       }
     }
-    return Optional.of(wasEndReadable ? Score.WRONG_HOLDER : Score.WRONG_UNFED);
+    return wasEndReadable ? Score.WRONG_HOLDER : Score.WRONG_UNFED;
   }
 
   private String describeError(int prefix, int holder, int time) {
@@ -136,11 +137,14 @@ final class HistoryJudge {
             Lease.address(prefix),
             Story.time(time),
             promises.of(prefix).stream()
+                .filter(each -> !each.isReplaced())
                 .map(
                     each ->
                         "client %s from %s to %s"
                             .formatted(
-                                each.client, Story.time(each.since), Story.time(each.validUntil)))
+                                each.client(),
+                                Story.time(each.usedSince()),
+                                Story.time(each.validUntil())))
                 .collect(Collectors.joining(", and to ")));
   }
 

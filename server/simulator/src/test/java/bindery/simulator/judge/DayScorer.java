@@ -2,14 +2,18 @@ package bindery.simulator.judge;
 
 import bindery.admin.health.SourceWarning;
 import bindery.simulator.cluster.SimulatedNode;
+import bindery.simulator.kea.Lease;
+import bindery.simulator.world.Judge;
 import bindery.store.StoreView;
+import bindery.store.tool.StoreVerifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** Samples the node's warnings, routes and history during a day, and sums up the {@link Score}s. */
-public final class Judge {
+public final class DayScorer {
   /** The time between two samples, in seconds. */
   public static final int SAMPLE_SECONDS = 30;
 
@@ -20,18 +24,18 @@ public final class Judge {
   private final OptionalInt maintenanceEnd;
   private final Story story;
   private final ScoreCounter counter;
-  private final RouteJudge routes;
-  private final HistoryJudge history;
+  private final RouteScorer routes;
+  private final HistoryScorer history;
   private Set<String> warnings = Set.of();
 
   /**
-   * Creates the judge of one day.
+   * Creates the scorer of one day.
    *
    * @param isCalm whether nothing happens that justifies a warning
    * @param maintenanceEnd the second from which no warning may say that routes or leases are
    *     missing
    */
-  public Judge(
+  public DayScorer(
       SimulatedNode node,
       Promises promises,
       boolean isCalm,
@@ -42,8 +46,8 @@ public final class Judge {
     this.isCalm = isCalm;
     this.story = story;
     counter = new ScoreCounter(story);
-    routes = new RouteJudge(node, promises, counter);
-    history = new HistoryJudge(promises, counter);
+    routes = new RouteScorer(node, promises, counter);
+    history = new HistoryScorer(promises, counter);
   }
 
   /** Takes a sample of the links from 1 to {@code links}. A node that is down is not judged. */
@@ -64,14 +68,14 @@ public final class Judge {
     }
     boolean isComplete = true;
     for (int link = 1; link <= links; link++) {
-      isComplete &= routes.judge(link, isWarned, now);
+      isComplete &= routes.score(link, isWarned, now);
     }
     if (isWarned && isComplete) {
       var unused = counter.count(Score.NEEDLESS_WARNING, ScoreCounter.WHOLE_SOURCE);
     }
     if (isEndOfDay || now % HISTORY_INTERVAL_SECONDS == 0) {
       try (StoreView view = node.view()) {
-        history.judge(view, now, isEndOfDay);
+        history.score(view, now, isEndOfDay);
       }
     }
   }
@@ -88,6 +92,39 @@ public final class Judge {
         .filter(name -> !names.contains(name))
         .forEach(name -> story.addReaction("The warning " + name + " ends"));
     warnings = names;
+  }
+
+  /**
+   * Checks that no lease of the servers was undone.
+   *
+   * @param isRepaired whether the answers must also equal the servers' leases, with no open gap and
+   *     an intact store
+   */
+  public void compare(ServerComparison servers, int links, int now, boolean isRepaired) {
+    if (!node.isUp()) {
+      return;
+    }
+    List<String> faults = new ArrayList<>();
+    for (int link = 1; link <= links; link++) {
+      Judge answer = routes.query(link, now).orElse(new Judge(List.of()));
+      for (int prefix = link * Lease.PREFIXES_PER_LINK; Lease.linkOf(prefix) == link; prefix++) {
+        servers.findUndone(prefix, answer).ifPresent(faults::add);
+        if (isRepaired) {
+          servers.compare(prefix, answer).ifPresent(faults::add);
+        }
+      }
+    }
+    if (isRepaired) {
+      node.warnings().stream()
+          .filter(it -> it.kind().label().equals("gap"))
+          .forEach(it -> faults.add(it.cause()));
+      try (StoreView view = node.view()) {
+        faults.addAll(StoreVerifier.verify(view).errors());
+      }
+    }
+    if (!faults.isEmpty()) {
+      counter.countFault(Score.UNREPAIRED, String.join(". ", faults));
+    }
   }
 
   public void countCrash(String description) {
