@@ -108,7 +108,7 @@ final class BadDayCluster {
 
   /**
    * Commits log entries until cluster time has reached the nodes' clock. An answer without
-   * base-time ends the wait, because refusals are for {@link RouteJudge} to report.
+   * base-time ends the wait, because refusals are for {@link BadDayChecks} to report.
    */
   void awaitClusterTime() {
     long target = clock.now() - CLOCK_LAG_SECONDS_MAX;

@@ -5,29 +5,22 @@ import static bindery.deploy.outage.BadDayKeaConfig.INITIAL_PREFIX_LENGTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.testbed.client.Customer;
-import bindery.deploy.testbed.client.DhcpClient;
 import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.process.SimulatedTime;
-import bindery.deploy.testbed.router.ParsedClientData;
+import bindery.simulator.world.Leaseholder;
+import bindery.simulator.world.Ledger;
+import bindery.simulator.world.Population;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.NavigableSet;
-import java.util.OptionalLong;
 import java.util.Random;
-import java.util.Set;
-import java.util.TreeMap;
 
 /**
- * Simulates customers who each get one prefix through a relay, and then renew it or vanish without
- * a Release. Records Kea's replies, which alone decide who must have a route.
+ * Lets customers each get one prefix through a relay, and then renew it or vanish without a
+ * Release.
  */
 final class BadDayCustomers {
   private static final int VANISH_ONE_IN = 3;
@@ -47,63 +40,11 @@ final class BadDayCustomers {
   private final Random random;
   private final boolean hasOverflowSubnet;
   private final Duration shortestLifetime;
-  private final Map<Integer, Grant> grants = new TreeMap<>();
-  private final List<Grant> revoked = new ArrayList<>();
-  private final List<Grant> testGrants = new ArrayList<>();
-  private final Set<Integer> vanishing = new HashSet<>();
+  private final Ledger<PrefixGrant> ledger = new Ledger<>();
+  private final Population<Leaseholder<PrefixGrant>> customers =
+      new Population<>(number -> new Leaseholder<>(number, ledger));
   private int prefixLength = INITIAL_PREFIX_LENGTH;
   private int customerCount;
-
-  /**
-   * One reply of Kea. Times are seconds since 1970.
-   *
-   * @param prefix in the format of {@link ParsedClientData}
-   * @param serial the valid minus the preferred lifetime. The customer asks for one more at each
-   *     renewal, so an answer shows which grant the cluster has, whatever the clocks say
-   * @param end when the customer stops using the prefix
-   * @param serverEnd when the lease expires by the server's clock
-   * @param server the address of the host that replied
-   */
-  record Grant(int customer, String prefix, int serial, long end, long serverEnd, String server) {
-    int port() {
-      return BadDayCustomers.port(customer);
-    }
-
-    String duid() {
-      return DhcpClient.numberedDuid(customer);
-    }
-
-    /** Returns the next hop and the interface, as {@code ip route} prints them. */
-    String route() {
-      return new Customer(customer, port()).route();
-    }
-
-    /** Returns the serial with which an answer gives this prefix to this customer, if it does. */
-    OptionalLong serialIn(Map<String, ParsedClientData> answer) {
-      ParsedClientData data = answer.get(prefix);
-      var lifetimes =
-          data != null && data.client().equals(duid()) ? data.leases().get(prefix) : null;
-      return lifetimes == null
-          ? OptionalLong.empty()
-          : OptionalLong.of(lifetimes.valid() - lifetimes.preferred());
-    }
-
-    /** Returns true if another prefix lies inside this one. All lengths are multiples of four. */
-    boolean containsAnyOf(NavigableSet<String> prefixes) {
-      String digits = prefix.substring(0, prefix.indexOf('/') + 1 + length(prefix) / 4);
-      return prefixes.subSet(digits, digits + Character.MAX_VALUE).stream()
-          .anyMatch(other -> length(other) > length(prefix));
-    }
-
-    private static int length(String prefix) {
-      return Integer.parseInt(prefix.substring(prefix.lastIndexOf('/') + 1));
-    }
-
-    @Override
-    public String toString() {
-      return "%s (grant %d, until %s)".formatted(prefix, serial, Instant.ofEpochSecond(end));
-    }
-  }
 
   BadDayCustomers(SimulatedTime time, BadDay day) {
     this.time = time;
@@ -112,30 +53,28 @@ final class BadDayCustomers {
     shortestLifetime = day.shortestLifetime();
   }
 
-  /** Returns each customer's last grant, even if it has ended, unless it was revoked. */
-  List<Grant> grants() {
-    return List.copyOf(grants.values());
+  /** Returns the last grant of every lease, even if it has ended or was given up. */
+  List<PrefixGrant> allGrants() {
+    return ledger.latest();
   }
 
-  /** Returns the grants that were displaced, or given up when the prefix length changed. */
-  List<Grant> revoked() {
-    return List.copyOf(revoked);
+  /** Returns each customer's last grant, even if it has ended, unless it was given up. */
+  List<PrefixGrant> grants() {
+    return customers.all().stream().flatMap(it -> it.grants().stream()).toList();
   }
 
   /** Returns the grants to clients that are no customers, and so need no route. */
-  List<Grant> testGrants() {
-    return List.copyOf(testGrants);
+  List<PrefixGrant> testGrants() {
+    return allGrants().stream().filter(grant -> !grant.isPromised()).toList();
   }
 
-  /** Revokes all grants, and returns the customers who will {@link #connect} again. */
+  /** Gives up all grants, and returns the customers who will {@link #connect} again. */
   List<Integer> changePrefixLength() {
     prefixLength = CHANGED_PREFIX_LENGTH;
-    revoked.addAll(grants.values());
-    grants.clear();
-    return revoked.stream()
-        .map(Grant::customer)
-        .filter(customer -> !vanishing.contains(customer))
-        .toList();
+    List<Integer> returning =
+        customers.all().stream().filter(Leaseholder::isPresent).map(Leaseholder::number).toList();
+    customers.all().forEach(customer -> customer.abandon(time.now()));
+    return returning;
   }
 
   boolean isInOverflowSubnet(int customer) {
@@ -148,7 +87,7 @@ final class BadDayCustomers {
   }
 
   int nextPort() {
-    return port(customerCount);
+    return Leaseholder.linkOf(customerCount);
   }
 
   /** Leaves out the next customer, who finds no server. */
@@ -159,76 +98,70 @@ final class BadDayCustomers {
   /** Connects a new customer. */
   void add(BadDayKeaHost server) throws IOException {
     int customer = customerCount++;
-    if (random.nextInt(VANISH_ONE_IN) == 0) {
-      vanishing.add(customer);
-    }
     connect(server, customer);
+    if (random.nextInt(VANISH_ONE_IN) == 0) {
+      customers.get(customer).stopRenewing();
+    }
   }
 
   /** Connects test clients, with prefixes that no customer asks for. */
   void addTestClients(BadDayKeaHost server, int count) throws IOException {
     for (int left = count; left > 0; left--) {
-      int client = FIRST_TEST_CLIENT + testGrants.size();
-      testGrants.add(request(server, client, 0, client));
+      int client = FIRST_TEST_CLIENT + testGrants().size();
+      ledger.add(request(server, client, 0, client, false), null);
     }
   }
 
   /** Connects a test client in the place of a customer whom this server does not know. */
   void addTestClientInPlaceOf(int customer, BadDayKeaHost server) throws IOException {
-    testGrants.add(request(server, RIVAL_OFFSET + customer, 0, customer));
+    ledger.add(request(server, RIVAL_OFFSET + customer, 0, customer, false), null);
   }
 
   /**
    * Connects a new customer in the place of a grant that this server does not know. The later reply
-   * counts, so the earlier grant is revoked. Neither customer renews.
+   * counts, so the earlier grant is given up. Neither customer renews.
    */
-  Grant displace(Grant earlier, BadDayKeaHost server) throws IOException {
-    int customer = RIVAL_OFFSET + earlier.customer();
-    Grant later = request(server, customer, 0, earlier.customer());
-    grants.remove(earlier.customer());
-    revoked.add(earlier);
-    grants.put(customer, later);
-    vanishing.addAll(List.of(earlier.customer(), customer));
+  PrefixGrant displace(PrefixGrant earlier, BadDayKeaHost server) throws IOException {
+    Leaseholder<PrefixGrant> rival = customers.get(RIVAL_OFFSET + earlier.customer);
+    PrefixGrant later = request(server, rival.number(), 0, earlier.customer, true);
+    customers.get(earlier.customer).abandon(time.now());
+    rival.accept(later);
+    rival.stopRenewing();
     return later;
   }
 
   /** Gets a prefix for a customer who has none. */
   void connect(BadDayKeaHost server, int customer) throws IOException {
-    grants.put(customer, request(server, customer, 0, customer));
+    customers.get(customer).accept(request(server, customer, 0, customer, true));
   }
 
   /** Extends the leases of a port that are past half of their lifetime. */
   void renewDue(BadDayKeaHost server, int port) throws IOException {
-    for (Grant grant : renewable(port)) {
-      if (grant.end() - time.now() <= lifetimeSeconds(grant.customer()) / 2) {
-        renew(server, grant);
-      }
-    }
+    renew(server, port, customers.due(time.now()), Integer.MAX_VALUE);
   }
 
   /** Extends the leases of a port whose last grants are the oldest, even if they are not due. */
   void renewOldest(BadDayKeaHost server, int port, int count) throws IOException {
-    for (Grant grant : renewable(port).stream().limit(count).toList()) {
-      renew(server, grant);
+    renew(server, port, customers.all(), count);
+  }
+
+  private void renew(
+      BadDayKeaHost server, int port, List<Leaseholder<PrefixGrant>> candidates, int countMax)
+      throws IOException {
+    List<PrefixGrant> oldest =
+        candidates.stream()
+            .filter(Leaseholder::isPresent)
+            .flatMap(customer -> customer.grants().stream())
+            .filter(grant -> grant.port() == port && grant.isUsedAt(time.now()))
+            .sorted(Comparator.comparingLong(PrefixGrant::from))
+            .limit(countMax)
+            .toList();
+    for (PrefixGrant grant : oldest) {
+      int number = grant.customer;
+      customers
+          .get(number)
+          .accept(request(server, number, (int) grant.version() + 1, number, true));
     }
-  }
-
-  // The oldest grant is first.
-  private List<Grant> renewable(int port) {
-    return grants.values().stream()
-        .filter(grant -> grant.port() == port && grant.end() > time.now())
-        .filter(grant -> !vanishing.contains(grant.customer()))
-        .sorted(Comparator.comparingLong(grant -> grant.end() - lifetimeSeconds(grant.customer())))
-        .toList();
-  }
-
-  private void renew(BadDayKeaHost server, Grant grant) throws IOException {
-    int customer = grant.customer();
-    grants.put(customer, request(server, customer, grant.serial() + 1, customer));
-  }
-
-  private static int port(int customer) {
-    return BadDay.PORTS.get(customer % BadDay.PORTS.size());
   }
 
   private int lifetimeSeconds(int customer) {
@@ -236,7 +169,8 @@ final class BadDayCustomers {
     return (int) (isShort ? shortestLifetime : BadDayKeaConfig.LIFETIME).toSeconds();
   }
 
-  private Grant request(BadDayKeaHost server, int customer, int serial, int inPlaceOf)
+  private PrefixGrant request(
+      BadDayKeaHost server, int customer, int serial, int inPlaceOf, boolean isPromised)
       throws IOException {
     int length = server.config().prefixLength();
     String address = wantedAddress(inPlaceOf, length);
@@ -249,7 +183,8 @@ final class BadDayCustomers {
             length,
             lifetimeSeconds(customer) - serial,
             lifetimeSeconds(customer));
-    DhcpLease lease = new Customer(customer, port(customer)).request(server.address(), type, hint);
+    DhcpLease lease =
+        new Customer(customer, Leaseholder.linkOf(customer)).request(server.address(), type, hint);
     assertThat(lease.key())
         .as("the granted prefix")
         .isEqualTo(DhcpLease.keyOf(address + "/" + length));
@@ -258,19 +193,16 @@ final class BadDayCustomers {
     assertThat(valid - lease.preferredSeconds())
         .as("valid minus preferred lifetime")
         .isEqualTo(serial);
-    return new Grant(
-        customer,
-        lease.key(),
-        serial,
-        time.now() + valid,
-        server.clock().now() + valid,
-        server.address());
+    return new PrefixGrant(customer, isPromised, lease, time.now(), server);
   }
 
   // Each customer asks for another prefix, so that a Kea that has lost its leases grants none
   // twice. After the length has changed, it asks for another customer's place in the same subnet.
   private String wantedAddress(int customer, int length) {
-    int subnet = isInOverflowSubnet(customer) ? BadDayKeaConfig.OVERFLOW_SUBNET : port(customer);
+    int subnet =
+        isInOverflowSubnet(customer)
+            ? BadDayKeaConfig.OVERFLOW_SUBNET
+            : Leaseholder.linkOf(customer);
     int place = prefixLength == INITIAL_PREFIX_LENGTH ? customer : customer + OVERFLOW_ONE_IN;
     int group = place % SAME_ADDRESS_ONE_IN == 0 ? 0 : 0x0110 & (0xffff << (64 - length));
     return "3fff:%d:%x:%x::".formatted(subnet, place, group);

@@ -32,8 +32,8 @@ import org.awaitility.core.ConditionFactory;
  *
  * <p>A day continues after a fault in the routes. At its end, it prints the numbers of {@code
  * missing}, {@code wrong}, {@code surplus} and {@code outdated} prefixes and of {@code failed}
- * queries ({@code RouteFault}), and fails unless all are 0. The documented costs of a guest feeder
- * and of a slow clock are counted as {@code accepted}, and do not fail the day ({@code
+ * queries ({@code Fault}), and fails unless all are 0. The documented costs of a guest feeder and
+ * of a slow clock are counted as {@code accepted}, and do not fail the day ({@code
  * RouteOracle.isAccepted}).
  */
 final class BadDayRun {
@@ -66,7 +66,7 @@ final class BadDayRun {
   private final BadDayCluster cluster;
   private final BadDayCustomers customers;
   private final RouteOracle oracle;
-  private final RouteJudge judge;
+  private final BadDayChecks checks;
   private final BadDayTraffic traffic;
   private final BadDayTwoHosts twoHosts;
 
@@ -81,8 +81,8 @@ final class BadDayRun {
 
     customers = new BadDayCustomers(time, day);
     oracle = new RouteOracle(day, time, customers, cluster, hosts);
-    judge = new RouteJudge(testbed, cluster, oracle);
-    traffic = new BadDayTraffic(time, cluster, customers, hosts, judge);
+    checks = new BadDayChecks(testbed, cluster, oracle);
+    traffic = new BadDayTraffic(time, cluster, customers, hosts, checks);
     twoHosts = new BadDayTwoHosts(testbed, day, traffic, oracle);
   }
 
@@ -125,18 +125,18 @@ final class BadDayRun {
     traffic.pass(BadDayKeaConfig.LIFETIME.plus(OUTAGE));
     cluster.startAll();
     hosts.forEach(BadDayKeaHost::resync);
-    judge.awaitDelivery();
+    checks.awaitDelivery();
     if (day.has(BadDay.Feature.HAPROXY)) {
-      judge.startProxy();
+      checks.startProxy();
     }
     if (day.has(BadDay.Feature.RUNNING_ROUTER)) {
-      judge.startRunningRouter();
+      checks.startRunningRouter();
     }
     for (BadDayEvent event : day.events()) {
       log(event.toString());
       play(event);
       traffic.pass(BETWEEN_EVENTS);
-      judge.judgeRunningRouter();
+      checks.judgeRunningRouter();
     }
     // Only after this wait could HAProxy turn to Kea too early.
     if (day.has(BadDay.Feature.HAPROXY)
@@ -146,18 +146,18 @@ final class BadDayRun {
       cluster.awaitSourcesDisconnected();
     }
     log("routers boot: " + expectation());
-    judge.judgeDuringFailure();
+    checks.judgeDuringFailure();
     log("repair");
     repair();
     log("routers boot: " + expectation() + ", " + oracle.ended().size() + " ended");
-    judge.judgeAfterRepair();
+    checks.judgeAfterRepair();
     if (!BadDay.IS_QUICK) {
       log("backup");
       cluster.checkBackup();
     }
-    log("routes: " + judge.counter());
-    assertThat(judge.counter().hasFaults())
-        .withFailMessage("routes: %s", judge.counter())
+    log("routes: " + checks.counter());
+    assertThat(checks.counter().hasFaults())
+        .withFailMessage("routes: %s", checks.counter())
         .isFalse();
   }
 
@@ -249,7 +249,7 @@ final class BadDayRun {
       traffic.pass(ON_OUTDATED_FILE);
     }
     primary().importLeaseFile();
-    judge.judgeAnswersStayComplete("after the import", FEEDER_REACTION_TIME);
+    checks.judgeAnswersStayComplete("after the import", FEEDER_REACTION_TIME);
     if (!primary().isFeeding()) {
       primary().killFeeders();
       primary().startFeeders();
@@ -258,7 +258,7 @@ final class BadDayRun {
 
   private void passOutage() throws IOException {
     cluster.killAll();
-    judge.judgeFallbackToKea();
+    checks.judgeFallbackToKea();
     traffic.pass(OUTAGE);
   }
 
@@ -266,11 +266,11 @@ final class BadDayRun {
     hosts.forEach(BadDayKeaHost::killFeeders);
     cluster.awaitSourcesDisconnected();
     while (oracle.unfedSeconds() < day.shortestLifetime().plus(OUTAGE).toSeconds()) {
-      judge.judgeWithoutFeeders();
+      checks.judgeWithoutFeeders();
       traffic.pass(Duration.ofMinutes(1));
     }
     hosts.forEach(BadDayKeaHost::startFeeders);
-    judge.awaitDelivery();
+    checks.awaitDelivery();
   }
 
   private void restartOneNodeAlone() throws IOException {
@@ -288,10 +288,10 @@ final class BadDayRun {
     primary().startKea();
     customers.add(primary());
     primary().startFeeders();
-    judge.awaitDelivery();
+    checks.awaitDelivery();
     primary().resync();
     customers.add(primary());
-    judge.awaitDelivery();
+    checks.awaitDelivery();
   }
 
   private void loseLeaseFile() throws IOException {

@@ -17,7 +17,7 @@ record BadDayTraffic(
     BadDayCluster cluster,
     BadDayCustomers customers,
     List<BadDayKeaHost> hosts,
-    RouteJudge judge) {
+    BadDayChecks checks) {
   /** Time skips in steps that are too small for the cluster to take them for an outage. */
   static final Duration STEP = Duration.ofSeconds(30);
 
@@ -25,7 +25,7 @@ record BadDayTraffic(
   void pass(Duration duration) throws IOException {
     Optional<BadDayKeaHost> server = hosts.stream().filter(BadDayKeaHost::isKeaRunning).findFirst();
     serve(duration, port -> server);
-    judge.awaitDelivery();
+    checks.awaitDelivery();
   }
 
   /** Lets time pass, in which each port that has a server gains one customer per step. */

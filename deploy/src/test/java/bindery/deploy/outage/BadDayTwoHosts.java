@@ -5,7 +5,6 @@ import static bindery.deploy.outage.BadDayKeaConfig.INITIAL_PREFIX_LENGTH;
 import static bindery.deploy.outage.BadDayKeaConfig.INNER_PREFIX_LENGTH;
 import static bindery.deploy.outage.BadDayTraffic.STEP;
 
-import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.Testbed;
 import java.io.IOException;
 import java.time.Duration;
@@ -38,9 +37,9 @@ final class BadDayTwoHosts {
   private final BadDayTraffic traffic;
   private final BadDayCustomers customers;
   private final RouteOracle oracle;
-  private final RouteJudge judge;
+  private final BadDayChecks checks;
   private @Nullable BadDayKeaHost spare;
-  private Set<Grant> copied = Set.of();
+  private Set<PrefixGrant> copied = Set.of();
   private long bootNanos;
 
   BadDayTwoHosts(Testbed testbed, BadDay day, BadDayTraffic traffic, RouteOracle oracle) {
@@ -49,7 +48,7 @@ final class BadDayTwoHosts {
     this.traffic = traffic;
     this.oracle = oracle;
     customers = traffic.customers();
-    judge = traffic.judge();
+    checks = traffic.checks();
   }
 
   /** Moves the current leases of a stopped Kea to the spare. Nobody reloads a feeder. */
@@ -60,7 +59,7 @@ final class BadDayTwoHosts {
     for (int count = 0; count < CUSTOMERS_AFTER_MOVE; count++) {
       customers.add(active());
     }
-    judge.redirectProxy(active());
+    checks.redirectProxy(active());
     // The renewals continue, because a feeder may take the first ones for part of the copied file.
     BadDayRun.waitFor("the takeover")
         .pollInterval(Duration.ofSeconds(2))
@@ -69,7 +68,7 @@ final class BadDayTwoHosts {
               customers.renewOldest(active(), MOVED_PORT, FEW_CLIENTS);
               return active().ownsFeederName();
             });
-    judge.awaitDelivery();
+    checks.awaitDelivery();
   }
 
   /** Runs both hosts. The original keeps serving, so it has leases that the copy lacks. */
@@ -77,7 +76,7 @@ final class BadDayTwoHosts {
     bootSpare();
     traffic.pass(FILE_AGE.minus(STEP));
     Duration remaining = LONG_OVERLAP.minusNanos(System.nanoTime() - bootNanos);
-    judge.judgeAnswersStayComplete("while both hosts run", remaining);
+    checks.judgeAnswersStayComplete("while both hosts run", remaining);
     traffic.pass(STEP);
   }
 
@@ -87,7 +86,7 @@ final class BadDayTwoHosts {
     customers.addTestClients(spare(), FEW_CLIENTS);
     active().powerOff();
     customers.addTestClients(spare(), FEW_CLIENTS);
-    judge.judgeAnswersStayComplete("while only the copy runs", BadDayRun.FEEDER_REACTION_TIME);
+    checks.judgeAnswersStayComplete("while only the copy runs", BadDayRun.FEEDER_REACTION_TIME);
     active().startKea();
     active().startFeeders();
   }
@@ -106,18 +105,18 @@ final class BadDayTwoHosts {
       customers.addTestClientInPlaceOf(future++, spare());
     }
     customers.addTestClients(spare(), MANY_CLIENTS);
-    judge.judgeTwoHosts("while production is quiet", LONG_OVERLAP);
+    checks.judgeTwoHosts("while production is quiet", LONG_OVERLAP);
 
     traffic.serve(SERVICE_TIME, port -> Optional.of(active()));
     customers.addTestClients(spare(), MANY_CLIENTS);
     spare().reclaimLeases();
-    judge.judgeTwoHosts("while both hosts serve", Duration.ZERO);
+    checks.judgeTwoHosts("while both hosts serve", Duration.ZERO);
 
     spare().powerOff();
     traffic.cluster().removeFeedersExcept(ownFeeders);
     active().resync();
     oracle.recordTestLeasesRemoved();
-    judge.judgeTwoHosts("after the load test", Duration.ZERO);
+    checks.judgeTwoHosts("after the load test", Duration.ZERO);
   }
 
   /** Plays {@link BadDayEvent#SPARE_WITH_OLDER_FILE}. */
@@ -126,7 +125,7 @@ final class BadDayTwoHosts {
     active().powerOff();
     traffic.pass(STEP);
     swapHosts();
-    judge.redirectProxy(active());
+    checks.redirectProxy(active());
     oracle.recordLostByServer(unknownToActiveHost());
     grantUnknownPrefixesAgain();
     traffic.serve(SERVICE_TIME, port -> Optional.of(active()));
@@ -144,14 +143,14 @@ final class BadDayTwoHosts {
     // This is first, because its reloads drop the updates that Kea has not yet sent to kea-ha.
     grantUnknownPrefixesAgain();
     customers.renewOldest(active(), MOVED_PORT, MANY_CLIENTS);
-    judge.judgeTwoHosts("while the old host is quiet", LONG_OVERLAP);
+    checks.judgeTwoHosts("while the old host is quiet", LONG_OVERLAP);
 
     traffic.serve(FILE_AGE, port -> Optional.of(port == MOVED_PORT ? active() : old));
     old.reclaimLeases();
-    judge.judgeTwoHosts("while both hosts serve", Duration.ZERO);
+    checks.judgeTwoHosts("while both hosts serve", Duration.ZERO);
 
     old.powerOff();
-    judge.redirectProxy(active());
+    checks.redirectProxy(active());
     oracle.recordLostByServer(unknownToActiveHost());
     active().resync();
     BadDayRun.waitFor("the takeover").until(active()::ownsFeederName);
@@ -162,7 +161,7 @@ final class BadDayTwoHosts {
   private void grantUnknownPrefixesAgain() throws IOException {
     var unknown =
         unknownToActiveHost().stream()
-            .filter(grant -> grant.serial() == 0 && grant.port() == MOVED_PORT)
+            .filter(grant -> grant.version() == 0 && grant.port() == MOVED_PORT)
             .iterator();
     for (int length : List.of(CHANGED_PREFIX_LENGTH, INITIAL_PREFIX_LENGTH)) {
       active().reloadWithPrefixLength(length);
@@ -171,14 +170,14 @@ final class BadDayTwoHosts {
   }
 
   private void judgeAfterTakeover() {
-    judge.judgeTwoHosts("after the takeover", SWEEP_TIME);
+    checks.judgeTwoHosts("after the takeover", SWEEP_TIME);
     oracle.recordTakeover();
-    judge.awaitDelivery();
+    checks.awaitDelivery();
   }
 
-  private List<Grant> unknownToActiveHost() {
+  private List<PrefixGrant> unknownToActiveHost() {
     return customers.grants().stream()
-        .filter(grant -> !copied.contains(grant) && !grant.server().equals(active().address()))
+        .filter(grant -> !copied.contains(grant) && !grant.server.equals(active().address()))
         .toList();
   }
 

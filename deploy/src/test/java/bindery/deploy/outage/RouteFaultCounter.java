@@ -2,7 +2,8 @@ package bindery.deploy.outage;
 
 import static java.util.stream.Collectors.joining;
 
-import bindery.deploy.outage.RouteFault.Kind;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Fault.Kind;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -16,31 +17,31 @@ import java.util.stream.Stream;
 final class RouteFaultCounter {
   private static final int EXAMPLES_MAX = 3;
 
-  private final Predicate<RouteFault> isAccepted;
+  private final Predicate<Fault> isAccepted;
   private final Set<Key> faults = new HashSet<>();
   private final Set<Key> accepted = new HashSet<>();
 
   private record Key(Kind kind, String subject) {
-    Key(RouteFault fault) {
+    Key(Fault fault) {
       this(fault.kind(), fault.subject());
     }
   }
 
   /** Creates a counter. A fault for which the predicate is true now does not fail the day. */
-  RouteFaultCounter(Predicate<RouteFault> isAccepted) {
+  RouteFaultCounter(Predicate<Fault> isAccepted) {
     this.isAccepted = isAccepted;
   }
 
   /** Returns true if a fault is neither accepted nor counted already. */
-  boolean isNew(RouteFault fault) {
+  boolean isNew(Fault fault) {
     return !isAccepted.test(fault) && !faults.contains(new Key(fault));
   }
 
   /** Counts the result of a check, and prints examples of its new faults. */
-  void add(String check, List<RouteFault> found) {
+  void add(String check, List<Fault> found) {
     found.stream().filter(isAccepted).map(Key::new).forEach(accepted::add);
     for (Kind kind : Kind.values()) {
-      List<RouteFault> added =
+      List<Fault> added =
           found.stream().filter(fault -> fault.kind() == kind && isNew(fault)).toList();
       int before = faults.size();
       if (faults.addAll(added.stream().map(Key::new).toList())) {
@@ -49,7 +50,7 @@ final class RouteFaultCounter {
             check,
             faults.size() - before,
             kind,
-            added.stream().limit(EXAMPLES_MAX).map(RouteFault::detail).toList());
+            added.stream().limit(EXAMPLES_MAX).map(Fault::detail).toList());
       }
     }
   }

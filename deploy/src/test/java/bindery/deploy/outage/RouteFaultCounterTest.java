@@ -2,11 +2,13 @@ package bindery.deploy.outage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.client.DhcpLease;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Grant;
+import bindery.simulator.world.Judge;
+import bindery.simulator.world.Sighting;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -19,26 +21,26 @@ final class RouteFaultCounterTest {
     Grant taken = grant(3, "3fff:1:3::/56");
     Grant outer = grant(4, "3fff:1:4::/56");
     Grant inner = grant(5, "3fff:1:4:10::/60");
-    Map<String, String> routes =
-        Map.of(
-            right.prefix(), right.route(),
-            taken.prefix(), right.route(),
-            outer.prefix(), outer.route(),
-            inner.prefix(), inner.route());
-    var expected = new RouteExpectation(List.of(right, absent, taken, outer), List.of(inner));
+    Judge judge =
+        new Judge(
+            List.of(
+                route(right, right),
+                route(taken, right),
+                route(outer, outer),
+                route(inner, inner)));
+    List<Grant> required = List.of(right, absent, taken, outer);
     var counter = new RouteFaultCounter(fault -> false);
 
-    counter.add("first", expected.routeFaults(routes));
-    counter.add("second", expected.routeFaults(routes));
+    counter.add("first", judge.judgeRoutes(required, required));
+    counter.add("second", judge.judgeRoutes(required, required));
 
     assertThat(counter.toString()).startsWith("1 missing, 2 wrong, 1 surplus,");
   }
 
   @Test
   void hasFaults_whenAFaultOutlastsItsAcceptance_isTrue() {
-    List<RouteFault> found =
-        List.of(RouteFault.of(RouteFault.Kind.SURPLUS, grant(1, "3fff:1:1::/56")));
-    Set<RouteFault> accepted = new HashSet<>(found);
+    List<Fault> found = List.of(new Fault(Fault.Kind.SURPLUS, "3fff:1:1::/56", ""));
+    Set<Fault> accepted = new HashSet<>(found);
     var counter = new RouteFaultCounter(accepted::contains);
 
     counter.add("before the removal", found);
@@ -51,6 +53,12 @@ final class RouteFaultCounterTest {
   }
 
   private static Grant grant(int customer, String prefix) {
-    return new Grant(customer, DhcpLease.keyOf(prefix), 0, 0, 0, "::1");
+    // Each customer's next hop has its name.
+    return new Grant(
+        DhcpLease.keyOf(prefix), "client " + customer, "client " + customer, true, 0, 0);
+  }
+
+  private static Sighting route(Grant prefix, Grant holder) {
+    return new Sighting(prefix.lease(), null, holder.client());
   }
 }

@@ -2,9 +2,9 @@ package bindery.deploy.outage;
 
 import static java.util.stream.Collectors.toSet;
 
-import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.process.SimulatedTime;
-import bindery.deploy.testbed.router.ParsedClientData;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Judge;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,12 +31,12 @@ final class RouteOracle {
   private final BadDayCluster cluster;
   private final List<BadDayKeaHost> hosts;
   // By prefix: the last grant that any cluster has stored, and the last that the present one has.
-  private final Map<String, Grant> acknowledged = new HashMap<>();
-  private Map<String, Grant> stored = new HashMap<>();
-  private Map<String, Grant> inSnapshot = Map.of();
-  private Map<String, Grant> wellBeforeCrash = Map.of();
-  private Set<Grant> lostByServer = Set.of();
-  private Set<Grant> removedTestGrants = Set.of();
+  private final Map<String, PrefixGrant> acknowledged = new HashMap<>();
+  private Map<String, PrefixGrant> stored = new HashMap<>();
+  private Map<String, PrefixGrant> inSnapshot = Map.of();
+  private Map<String, PrefixGrant> wellBeforeCrash = Map.of();
+  private Set<PrefixGrant> lostByServer = Set.of();
+  private Set<PrefixGrant> removedTestGrants = Set.of();
   private final Set<String> contested = new HashSet<>();
   private long lastFedByNodeClock;
   private long setBackAt;
@@ -56,11 +56,11 @@ final class RouteOracle {
   }
 
   /** Records the grants that an answer contains. Call it only while the cluster is up to date. */
-  void recordAnswer(Map<String, ParsedClientData> answer) {
-    for (Grant grant : customers.grants()) {
-      if (grant.serialIn(answer).orElse(-1) == grant.serial()) {
-        acknowledged.put(grant.prefix(), grant);
-        stored.put(grant.prefix(), grant);
+  void recordAnswer(Judge answer) {
+    for (PrefixGrant grant : customers.grants()) {
+      if (answer.find(grant.lease()).filter(it -> it.shows(grant)).isPresent()) {
+        acknowledged.put(grant.lease(), grant);
+        stored.put(grant.lease(), grant);
       }
     }
     lastFedByNodeClock = cluster.clock().now();
@@ -79,13 +79,13 @@ final class RouteOracle {
     stored = new HashMap<>(inSnapshot);
   }
 
-  void recordLostByServer(List<Grant> grants) {
+  void recordLostByServer(List<PrefixGrant> grants) {
     lostByServer = Set.copyOf(grants);
   }
 
   /** Records that a guest has made a grant that overlaps a live lease of the owner. */
-  void recordContested(Grant grant) {
-    contested.add(grant.prefix());
+  void recordContested(PrefixGrant grant) {
+    contested.add(grant.lease());
   }
 
   /** Records that Kea's clock was set back. It is corrected later. */
@@ -107,7 +107,7 @@ final class RouteOracle {
    * expire or are removed, and a prefix that it grants again keeps its route until the takeover. A
    * third cost is that a grant can expire late if Kea's clock has shown its time twice.
    */
-  boolean isAccepted(RouteFault fault) {
+  boolean isAccepted(Fault fault) {
     return switch (fault.kind()) {
       case MISSING, WRONG -> contested.contains(fault.subject());
       case SURPLUS ->
@@ -115,17 +115,17 @@ final class RouteOracle {
                   customers.testGrants().stream()
                       .filter(grant -> !removedTestGrants.contains(grant) && !hasEnded(grant)),
                   customers.grants().stream().filter(this::mayExpireLate))
-              .anyMatch(grant -> grant.prefix().equals(fault.subject()));
+              .anyMatch(grant -> grant.lease().equals(fault.subject()));
       case OUTDATED, FAILED -> false;
     };
   }
 
   // Only a grant from before the step back has the right time at the server.
-  private boolean mayExpireLate(Grant grant) {
+  private boolean mayExpireLate(PrefixGrant grant) {
     return setBackSeconds > 0
-        && grant.serverEnd() > grant.end() - MARGIN_SECONDS
-        && grant.end() > setBackAt - setBackSeconds
-        && grant.end() + setBackSeconds > time.now() - MARGIN_SECONDS;
+        && grant.serverExpiry > grant.expiry() - MARGIN_SECONDS
+        && grant.expiry() > setBackAt - setBackSeconds
+        && grant.expiry() + setBackSeconds > time.now() - MARGIN_SECONDS;
   }
 
   /** Returns true if Kea's grants can reach the cluster. */
@@ -163,106 +163,109 @@ final class RouteOracle {
   }
 
   /** Returns the grants that are live at Kea, but that no answer has contained yet. */
-  List<Grant> undelivered() {
+  List<PrefixGrant> undelivered() {
     return live().stream()
-        .filter(grant -> !grant.equals(stored.get(grant.prefix())))
+        .filter(grant -> !grant.equals(stored.get(grant.lease())))
         .filter(grant -> !lostByServer.contains(grant) && !isExpiredAtServer(grant))
         .toList();
   }
 
-  List<Grant> live() {
+  List<PrefixGrant> live() {
     return customers.grants().stream().filter(this::isLive).toList();
   }
 
   /** Returns the live grants that have not expired by the server's clock either. */
-  List<Grant> liveAtServer() {
+  List<PrefixGrant> liveAtServer() {
     return live().stream().filter(grant -> !isExpiredAtServer(grant)).toList();
   }
 
   /** Returns the grants that must have a route now. */
-  List<Grant> required() {
+  List<PrefixGrant> required() {
     return live().stream().filter(grant -> excuse(grant).isEmpty()).toList();
   }
 
   /** Returns the grants that an answer through HAProxy must contain now. */
-  List<Grant> requiredThroughProxy() {
+  List<PrefixGrant> requiredThroughProxy() {
     if (!hosts.get(0).isKeaRunning() || !mayBeOutdated()) {
       return required();
     }
     return (mustKeaAnswer() ? live() : required()).stream().filter(this::isInKeasAnswer).toList();
   }
 
-  private boolean isInKeasAnswer(Grant grant) {
-    return !customers.isInOverflowSubnet(grant.customer())
+  private boolean isInKeasAnswer(PrefixGrant grant) {
+    return !customers.isInOverflowSubnet(grant.customer)
         && !lostByServer.contains(grant)
-        && grant.serverEnd() > hosts.get(0).clock().now() + MARGIN_SECONDS;
+        && grant.serverExpiry > hosts.get(0).clock().now() + MARGIN_SECONDS;
   }
 
   /** Returns the grants whose routes a router must keep, even if Kea or nobody answers it. */
-  List<Grant> requiredOnceInstalled() {
+  List<PrefixGrant> requiredOnceInstalled() {
     return live().stream()
         .filter(grant -> excuses(grant).allMatch(RouteExcuse.NO_QUORUM::equals))
         .toList();
   }
 
   /** Returns the grants that have ended for both the customer and a server with the right time. */
-  List<Grant> ended() {
-    return withoutUsedPrefixes(
-        Stream.of(customers.grants(), customers.revoked(), customers.testGrants())
-            .flatMap(List::stream)
-            .filter(this::hasEnded));
+  List<PrefixGrant> ended() {
+    return withoutUsedPrefixes(customers.allGrants().stream().filter(this::hasEnded));
   }
 
   /** Returns the test clients' grants that have not ended. */
-  List<Grant> testGrants() {
+  List<PrefixGrant> testGrants() {
     return withoutUsedPrefixes(customers.testGrants().stream().filter(grant -> !hasEnded(grant)));
   }
 
-  private List<Grant> withoutUsedPrefixes(Stream<Grant> grants) {
+  /** Returns the grants that may have a route, which are all but those of these prefixes. */
+  List<PrefixGrant> allExcept(List<PrefixGrant> unwanted) {
+    Set<String> prefixes = unwanted.stream().map(PrefixGrant::lease).collect(toSet());
+    return customers.allGrants().stream().filter(it -> !prefixes.contains(it.lease())).toList();
+  }
+
+  private List<PrefixGrant> withoutUsedPrefixes(Stream<PrefixGrant> grants) {
     Set<String> used =
         customers.grants().stream()
             .filter(grant -> !hasEnded(grant))
-            .map(Grant::prefix)
+            .map(PrefixGrant::lease)
             .collect(toSet());
-    return grants.filter(grant -> !used.contains(grant.prefix())).toList();
+    return grants.filter(grant -> !used.contains(grant.lease())).toList();
   }
 
-  private boolean hasEnded(Grant grant) {
-    return Math.max(grant.end(), grant.serverEnd()) < time.now() - MARGIN_SECONDS;
+  private boolean hasEnded(PrefixGrant grant) {
+    return Math.max(grant.expiry(), grant.serverExpiry) < time.now() - MARGIN_SECONDS;
   }
 
   /** Returns why a live grant may lack a route now. */
-  Optional<RouteExcuse> excuse(Grant grant) {
+  Optional<RouteExcuse> excuse(PrefixGrant grant) {
     return excuses(grant).findFirst();
   }
 
-  private Stream<RouteExcuse> excuses(Grant grant) {
+  private Stream<RouteExcuse> excuses(PrefixGrant grant) {
     return Stream.of(RouteExcuse.values()).filter(excuse -> applies(excuse, grant));
   }
 
-  private boolean applies(RouteExcuse excuse, Grant grant) {
+  private boolean applies(RouteExcuse excuse, PrefixGrant grant) {
     return switch (excuse) {
       case NO_QUORUM -> !mustAnswer();
-      case NOT_ACKNOWLEDGED -> !isLive(acknowledged.get(grant.prefix()));
+      case NOT_ACKNOWLEDGED -> !isLive(acknowledged.get(grant.lease()));
       case JUST_BEFORE_A_CRASH ->
           !cluster.hasQuorum()
               && cluster.runningNodes().size() == 1
-              && !isLive(wellBeforeCrash.get(grant.prefix()));
-      case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.prefix()));
+              && !isLive(wellBeforeCrash.get(grant.lease()));
+      case NEWER_THAN_THE_SNAPSHOT -> !isLive(stored.get(grant.lease()));
       case EXPIRED_AT_THE_SERVER -> isExpiredAtServer(grant);
       // Here Kea loses all leases, or some in a takeover, so the sweep is always held.
       case OLDER_LEASE_FILE, LOST_BY_THE_SERVER -> false;
     };
   }
 
-  private boolean isLive(@Nullable Grant grant) {
-    return grant != null && grant.end() > time.now() + MARGIN_SECONDS;
+  private boolean isLive(@Nullable PrefixGrant grant) {
+    return grant != null && grant.expiry() > time.now() + MARGIN_SECONDS;
   }
 
   // The slower clock of a pair decides, and a lead counts only while it is reported.
-  private boolean isExpiredAtServer(Grant grant) {
+  private boolean isExpiredAtServer(PrefixGrant grant) {
     long slowest = hosts.stream().mapToLong(host -> host.clock().now()).min().orElseThrow();
-    return grant.serverEnd()
+    return grant.serverExpiry
         <= (isFed() ? slowest : Math.min(slowest, time.now())) + MARGIN_SECONDS;
   }
 }

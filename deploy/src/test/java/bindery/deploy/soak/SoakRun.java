@@ -3,7 +3,6 @@ package bindery.deploy.soak;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.deploy.judge.BackupCheck;
-import bindery.deploy.soak.VersionJudge.Seen;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.cluster.Node;
@@ -14,15 +13,15 @@ import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.router.ParsedClientData;
 import bindery.deploy.testbed.router.Router;
 import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.simulator.world.Grant;
+import bindery.simulator.world.Ledger;
+import bindery.simulator.world.Sighting;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +33,7 @@ import java.util.stream.Stream;
  * short that each turns over within minutes.
  *
  * <p>Every second, the next node's answers must match Kea's replies, and every few seconds the
- * relay's routes must too ({@link VersionJudge}). A warning needs a restart as its cause. At the
+ * relay's routes must too ({@link FeedObserver}). A warning needs a restart as its cause. At the
  * end of two hours or more, the resources must be flat ({@link ResourceSampler}). The run prints
  * each fault at once, continues, and fails at its end.
  */
@@ -55,8 +54,9 @@ final class SoakRun {
   private final RestartableProcess feeder;
   private final Router router;
   private final Instant start = Instant.now();
-  private final VersionJudge answers = new VersionJudge();
-  private final VersionJudge routes = new VersionJudge();
+  private final Ledger<Grant> ledger = new Ledger<>();
+  private final FeedObserver answers = new FeedObserver();
+  private final FeedObserver routes = new FeedObserver();
   private final ResourceSampler resources;
   private final SoakMaintenance maintenance;
   private long faultCount;
@@ -128,7 +128,7 @@ final class SoakRun {
     Thread thread = new Thread(schedule, "maintenance");
     thread.setDaemon(true);
     thread.start();
-    try (SoakCustomers customers = new SoakCustomers(seed, answers, routes);
+    try (SoakCustomers customers = new SoakCustomers(seed, ledger);
         SoakWarnings warnings = new SoakWarnings(testbed, processes(testbed.nodes()))) {
       long secondsPerReport = interval.toSeconds();
       for (long second = 1; elapsed().compareTo(length) < 0 || !hasEnded(schedule); second++) {
@@ -166,18 +166,20 @@ final class SoakRun {
 
   private void judgeAnswers(Node node) {
     long from = Instant.now().getEpochSecond();
-    Map<String, Seen> leases = new HashMap<>();
     try {
+      List<ParsedClientData> clients = new ArrayList<>();
       for (int port : SoakCustomers.PORTS) {
-        for (ParsedClientData client : query(node, port)) {
-          client
-              .leases()
-              .forEach(
-                  (lease, left) ->
-                      leases.put(lease, new Seen(client.client(), OptionalLong.of(left.valid()))));
-        }
+        clients.addAll(query(node, port));
       }
-      fault(node.name(), answers.judge(leases, from, Instant.now().getEpochSecond()));
+      long to = Instant.now().getEpochSecond();
+      List<Sighting> seen = new ArrayList<>();
+      for (ParsedClientData data : clients) {
+        data.leases()
+            .forEach(
+                (lease, left) ->
+                    seen.add(FeedObserver.ofAnswer(lease, data.client(), left.valid(), from, to)));
+      }
+      fault(node.name(), answers.judge(ledger.byAddress(), seen, from, to));
     } catch (IOException e) {
       fault(node.name(), List.of("a query failed: " + e));
     }
@@ -200,11 +202,11 @@ final class SoakRun {
   private void judgeRoutes() {
     long from = Instant.now().getEpochSecond();
     // The kernel can skip a route if the table changes during the listing, so two are joined.
-    Map<String, String> nextHops = new HashMap<>(router.nextHops());
-    nextHops.putAll(router.nextHops());
-    Map<String, Seen> seen = new HashMap<>();
-    nextHops.forEach((prefix, hop) -> seen.put(prefix, new Seen(hop, OptionalLong.empty())));
-    fault("routes", routes.judge(seen, from, Instant.now().getEpochSecond()));
+    List<Sighting> seen = new ArrayList<>(router.sightings());
+    seen.addAll(router.sightings());
+    List<List<Grant>> prefixes =
+        ledger.byAddress().stream().filter(it -> it.get(0).lease().startsWith("prefix/")).toList();
+    fault("routes", routes.judge(prefixes, seen, from, Instant.now().getEpochSecond()));
   }
 
   private void judgeWarnings(SoakWarnings warnings) throws IOException {
@@ -251,8 +253,8 @@ final class SoakRun {
     return Duration.between(start, Instant.now());
   }
 
-  private void fault(String check, List<String> faults) {
-    for (String fault : faults) {
+  private void fault(String check, List<?> faults) {
+    for (Object fault : faults) {
       if (++faultCount <= FAULTS_PRINTED_MAX) {
         log("FAULT " + check + ": " + fault);
       }

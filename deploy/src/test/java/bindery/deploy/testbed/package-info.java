@@ -19,6 +19,7 @@
  *   <li>To get leases, use {@code Customers}. Use {@code DhcpClient} for single messages, and
  *       {@code DhcpLoadGenerator} for load.
  *   <li>To install and check routes, use {@code Router} and {@code Haproxy}.
+ *   <li>To judge answers, routes or history by Kea's replies, use {@code bindery.simulator.world}.
  *   <li>To add hosts, use {@code NetworkNamespace}. Use {@code SimulatedNetwork} to partition
  *       nodes, and {@code KeaHostNamespaces} for Kea pairs.
  *   <li>To change clocks, use {@code SimulatedTime} and {@code KeaServer.useClock}.

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 
 /**
  * Lets seeded clients and relays talk to a real Kea, and judges the cluster by what Kea replied to
- * them; see {@link AnswerJudge} and {@link HistoryJudge}. Each seed adds a population to the same
+ * them; see {@link AnswerChecks} and {@link HistoryChecks}. Each seed adds a population to the same
  * Kea and cluster.
  */
 final class KeaTruthRun {
@@ -29,7 +29,7 @@ final class KeaTruthRun {
   private final Testbed testbed;
   private final RestartableProcess feeder;
   private final boolean replaysLeaseFile;
-  private final GrantLedger ledger = new GrantLedger();
+  private final KeaRecords records = new KeaRecords();
   private final List<SubscriberLine> lines = new ArrayList<>();
   private int withoutKeaLine;
 
@@ -37,7 +37,7 @@ final class KeaTruthRun {
     this.testbed = testbed;
     this.feeder = feeder;
     this.replaysLeaseFile = replaysLeaseFile;
-    testbed.kea().onLeaseFileLoad(ledger::recordLeaseFileLoad);
+    testbed.kea().onLeaseFileLoad(records::recordLeaseFileLoad);
   }
 
   static void run(Testbed testbed, String feeder) throws Exception {
@@ -76,13 +76,13 @@ final class KeaTruthRun {
   private void play(int group, long seed) throws Exception {
     long start = awaitCoverage();
     int keaStarts = testbed.kea().process().startCount();
-    SubscriberPopulation population = new SubscriberPopulation(group, seed, ledger, lines);
+    SubscriberPopulation population = new SubscriberPopulation(group, seed, records, lines);
     act(population, 2);
     var unused = awaitRightLinks();
     act(population, 4);
     long end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "live updates");
-    HistoryJudge history = judgeHistory(seed, start, end);
+    HistoryChecks history = judgeHistory(seed, start, end);
     if (testbed.kea().process().startCount() == keaStarts) {
       // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
       assertThat(history.unknown().keySet()).isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
@@ -162,13 +162,13 @@ final class KeaTruthRun {
     return System.currentTimeMillis() / 1_000;
   }
 
-  private HistoryJudge judgeHistory(long seed, long from, long to) throws Exception {
-    HistoryJudge judge = new HistoryJudge(ledger, seed);
-    judge.judge(testbed.nodes().get((int) (seed % Testbed.NODE_COUNT)), from, to);
+  private HistoryChecks judgeHistory(long seed, long from, long to) throws Exception {
+    HistoryChecks checks = new HistoryChecks(records, seed);
+    checks.judge(testbed.nodes().get((int) (seed % Testbed.NODE_COUNT)), from, to);
     System.out.printf(
         "seed %d: the history of %d lease-seconds is right; unknown: %s%n",
-        seed, judge.seconds(), judge.unknown());
-    return judge;
+        seed, checks.seconds(), checks.unknown());
+    return checks;
   }
 
   // Kea's times have whole seconds, and real clients do one thing in each.
@@ -181,8 +181,8 @@ final class KeaTruthRun {
     KeaServer.awaitNextSecond();
   }
 
-  private AnswerJudge awaitRightLinks() {
-    List<AnswerJudge> passed = new ArrayList<>();
+  private AnswerChecks awaitRightLinks() {
+    List<AnswerChecks> passed = new ArrayList<>();
     await()
         .atMost(TIMEOUT)
         .pollInSameThread()
@@ -191,21 +191,21 @@ final class KeaTruthRun {
         .untilAsserted(
             () -> {
               feeder.requireAlive();
-              AnswerJudge judge = new AnswerJudge(testbed, ledger, lines);
-              judge.judgeLinks();
-              passed.add(judge);
+              AnswerChecks checks = new AnswerChecks(testbed, records, lines);
+              checks.judgeLinks();
+              passed.add(checks);
             });
     return passed.get(0);
   }
 
   private void judge(SubscriberPopulation population, long seed, String phase) throws IOException {
-    AnswerJudge judge = awaitRightLinks();
-    judge.judgeQueries(population.duids());
-    judge.judgeLookup();
-    judge.judgeRoutes();
-    withoutKeaLine += judge.withoutKeaLine();
+    AnswerChecks checks = awaitRightLinks();
+    checks.judgeQueries(population.duids());
+    checks.judgeLookup();
+    checks.judgeRoutes();
+    withoutKeaLine += checks.withoutKeaLine();
     System.out.printf(
         "seed %d, %s: %d leases are right; Kea had dropped the line of %d%n",
-        seed, phase, judge.leases(), judge.withoutKeaLine());
+        seed, phase, checks.leases(), checks.withoutKeaLine());
   }
 }

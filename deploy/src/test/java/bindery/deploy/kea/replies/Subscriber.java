@@ -1,6 +1,7 @@
 package bindery.deploy.kea.replies;
 
 import bindery.deploy.kea.SubscriberLine;
+import bindery.deploy.kea.replies.LineGrant.Origin;
 import bindery.deploy.testbed.client.DhcpClient;
 import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.DhcpLease.Ia;
@@ -9,6 +10,7 @@ import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.client.RawDhcpOption;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.kea.KeaConfig;
+import bindery.simulator.world.Ledger;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Moves a {@link DhcpClient} between lines, and enters Kea's replies in the {@link GrantLedger}.
+ * Moves a {@link DhcpClient} between lines, and enters Kea's replies in the {@link KeaRecords}.
  * Each method blocks until Kea has replied.
  */
 final class Subscriber {
@@ -25,13 +27,13 @@ final class Subscriber {
   private static final int REGISTERED_SECONDS = 86_400;
 
   private final DhcpClient client;
-  private final GrantLedger ledger;
+  private final KeaRecords records;
   private SubscriberLine line;
 
-  Subscriber(String duid, List<Ia> ias, SubscriberLine line, GrantLedger ledger) {
+  Subscriber(String duid, List<Ia> ias, SubscriberLine line, KeaRecords records) {
     client = new DhcpClient(duid, ias);
     this.line = line;
-    this.ledger = ledger;
+    this.records = records;
   }
 
   String duid() {
@@ -67,7 +69,7 @@ final class Subscriber {
     Optional<DhcpLease> address =
         client.leases().stream()
             .filter(DhcpLease::isAddress)
-            .filter(lease -> ledger.latest(lease.key()).filter(this::isOwnHere).isPresent())
+            .filter(lease -> records.latest(lease.key()).filter(this::isOwnHere).isPresent())
             .findFirst();
     if (address.isPresent()) {
       long sent = System.currentTimeMillis();
@@ -77,13 +79,13 @@ final class Subscriber {
     }
   }
 
-  private boolean isOwnHere(GrantLedger.Grant grant) {
-    return grant.client().equals(duid()) && grant.line().equals(line);
+  private boolean isOwnHere(LineGrant grant) {
+    return grant.client().equals(duid()) && grant.line.equals(line);
   }
 
   /** Returns the address of a lease as text. */
   static String text(String lease) throws IOException {
-    return InetAddress.getByAddress(HEX.parseHex(GrantLedger.address(lease))).getHostAddress();
+    return InetAddress.getByAddress(HEX.parseHex(Ledger.addressOf(lease))).getHostAddress();
   }
 
   /** Sends a Release or a Decline for the IAs of these types. */
@@ -97,8 +99,8 @@ final class Subscriber {
       // The client stops using a lease at once, but a busy Kea can store it until it replies.
       long replied = System.currentTimeMillis();
       for (DhcpLease lease : leases) {
-        ledger.withdraw(lease.key(), duid(), sent);
-        ledger.end(lease.key(), duid(), replied);
+        records.replies.end(lease.key(), duid(), sent);
+        records.end(lease.key(), duid(), replied);
       }
     }
   }
@@ -120,22 +122,22 @@ final class Subscriber {
             .addOption(RawDhcpMessage.IAADDR, body.array());
     DhcpTransport.unicast(inform, address);
     String lease = "address/" + HEX.formatHex(octets) + "/128";
-    ledger.grant(
-        new GrantLedger.Grant(lease, duid(), line, true, sent, sent + REGISTERED_SECONDS * 1_000L),
-        System.currentTimeMillis(),
-        true);
+    long replied = System.currentTimeMillis();
+    long until = sent + REGISTERED_SECONDS * 1_000L;
+    records.grant(
+        new LineGrant(lease, duid(), line, Origin.REGISTRATION, replied, until), sent, true);
   }
 
   private void record(List<DhcpLease> reply, long sent, boolean storesLine) {
     long replied = System.currentTimeMillis();
     for (DhcpLease lease : reply) {
       if (lease.validSeconds() == 0) {
-        ledger.withdraw(lease.key(), duid(), sent);
+        records.replies.end(lease.key(), duid(), sent); // Kea keeps such a lease
       } else {
         long until = sent + lease.validSeconds() * 1_000;
-        ledger.grant(
-            new GrantLedger.Grant(lease.key(), duid(), line, false, sent, until),
-            replied,
+        records.grant(
+            new LineGrant(lease.key(), duid(), line, Origin.REPLY, replied, until),
+            sent,
             storesLine);
       }
     }

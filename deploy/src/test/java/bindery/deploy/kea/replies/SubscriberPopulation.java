@@ -2,6 +2,7 @@ package bindery.deploy.kea.replies;
 
 import bindery.deploy.kea.SubscriberLine;
 import bindery.deploy.kea.SubscriberNetwork.Port;
+import bindery.deploy.kea.replies.LineGrant.Origin;
 import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.RawDhcpMessage;
 import bindery.deploy.testbed.kea.KeaServer;
@@ -22,7 +23,7 @@ final class SubscriberPopulation {
   private static final List<Integer> ALL = List.of(RawDhcpMessage.IA_NA, RawDhcpMessage.IA_PD);
 
   private final Random random;
-  private final GrantLedger ledger;
+  private final KeaRecords records;
   private final List<SubscriberLine> lines;
   private final List<Subscriber> subscribers = new ArrayList<>();
   private int nextLine;
@@ -33,9 +34,9 @@ final class SubscriberPopulation {
    * @param group distinguishes the clients and lines from those of other populations
    * @param lines receives every line that a client uses
    */
-  SubscriberPopulation(int group, long seed, GrantLedger ledger, List<SubscriberLine> lines) {
+  SubscriberPopulation(int group, long seed, KeaRecords records, List<SubscriberLine> lines) {
     random = new Random(seed);
-    this.ledger = ledger;
+    this.records = records;
     this.lines = lines;
     nextLine = group * LINES_MAX + 1;
     for (int number = 0; number < SIZE; number++) {
@@ -48,10 +49,10 @@ final class SubscriberPopulation {
             case 2 -> List.of(address, prefix, Ia.prefix(2));
             default -> List.of(address, prefix);
           };
-      subscribers.add(new Subscriber(duid(group, number), ias, newLine(port), ledger));
+      subscribers.add(new Subscriber(duid(group, number), ias, newLine(port), records));
       if (number % 7 == 3) { // a router with a second line on the same link
         List<Ia> second = List.of(Ia.prefix(9));
-        subscribers.add(new Subscriber(duid(group, number), second, newLine(port), ledger));
+        subscribers.add(new Subscriber(duid(group, number), second, newLine(port), records));
       }
     }
   }
@@ -133,15 +134,15 @@ final class SubscriberPopulation {
   /** Deletes some prefixes, changes the length of others, and gives others to another client. */
   void administer(KeaServer kea) throws IOException {
     long now = System.currentTimeMillis();
-    List<GrantLedger.Grant> candidates =
-        ledger.latest().stream()
-            .filter(grant -> grant.isPrefix() && grant.lease().endsWith("/56"))
-            .filter(grant -> grant.until() > now + 60_000 && duids().contains(grant.client()))
-            .sorted(Comparator.comparing(GrantLedger.Grant::lease))
+    List<LineGrant> candidates =
+        records.replies.latest().stream()
+            .filter(grant -> grant.lease().endsWith("/56"))
+            .filter(grant -> grant.validUntil() > now + 60_000 && duids().contains(grant.client()))
+            .sorted(Comparator.comparing(LineGrant::lease))
             .toList();
     int first = random.nextInt(Math.max(1, candidates.size()));
     for (int i = 0; i < Math.min(3, candidates.size()); i++) {
-      GrantLedger.Grant grant = candidates.get((first + i) % candidates.size());
+      LineGrant grant = candidates.get((first + i) % candidates.size());
       String key =
           "{ \"type\": \"IA_PD\", \"ip-address\": \"%s\" }"
               .formatted(Subscriber.text(grant.lease()));
@@ -151,15 +152,14 @@ final class SubscriberPopulation {
       }
       if (i == 0) {
         kea.execute("lease6-del", key);
-        ledger.delete(grant.lease(), grant.client(), System.currentTimeMillis());
+        records.delete(grant.lease(), grant.client(), System.currentTimeMillis());
       } else {
         update(kea, grant, (ObjectNode) found.get("arguments"), i == 1);
       }
     }
   }
 
-  private void update(
-      KeaServer kea, GrantLedger.Grant grant, ObjectNode lease, boolean changesLength)
+  private void update(KeaServer kea, LineGrant grant, ObjectNode lease, boolean changesLength)
       throws IOException {
     String client = changesLength ? grant.client() : "0003000102005effffff";
     String key = changesLength ? grant.lease().replace("/56", "/60") : grant.lease();
@@ -167,7 +167,7 @@ final class SubscriberPopulation {
     lease.put("valid-lft", ADMIN_SECONDS).put("preferred-lft", ADMIN_SECONDS).remove("cltt");
     long now = System.currentTimeMillis();
     kea.execute("lease6-update", lease.toString());
-    ledger.override(
-        new GrantLedger.Grant(key, client, grant.line(), false, now, now + ADMIN_SECONDS * 1_000L));
+    long until = now + ADMIN_SECONDS * 1_000L;
+    records.grant(new LineGrant(key, client, grant.line, Origin.SERVER, now, until), now, false);
   }
 }

@@ -42,13 +42,17 @@ public record Customer(int number, int port) {
     return "fe80::1:%x".formatted(number);
   }
 
+  /** Returns what the router adds to the client's messages. */
+  public SimulatedRelayHop hop(String remoteId) {
+    return new SimulatedRelayHop(
+        SimulatedRelayHop.parseAddress(Router.linkAddress(port)),
+        SimulatedRelayHop.parseAddress(peerAddress()),
+        SimulatedRelayHop.options("port" + port, remoteId, RELAY_ID));
+  }
+
   private DhcpLease exchange(DhcpClient client, RawDhcpMessage message, String server)
       throws IOException {
-    SimulatedRelayHop hop =
-        new SimulatedRelayHop(
-            SimulatedRelayHop.parseAddress(Router.linkAddress(port)),
-            SimulatedRelayHop.parseAddress(peerAddress()),
-            SimulatedRelayHop.options("port" + port, "line-" + number, RELAY_ID));
+    SimulatedRelayHop hop = hop("line-" + number);
     List<DhcpLease> leases = client.accept(DhcpTransport.relay(message.via(List.of(hop)), server));
     assertThat(leases).as("the prefixes in Kea's reply to %s", this).isNotEmpty();
     return leases.get(0);

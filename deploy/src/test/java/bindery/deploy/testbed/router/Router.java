@@ -10,6 +10,7 @@ import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.network.NetworkNamespace;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.SystemCommands;
+import bindery.simulator.world.Sighting;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -173,6 +174,13 @@ public final class Router {
       nextHops.put(DhcpLease.keyOf(parts[0]), parts[1]);
     }
     return nextHops;
+  }
+
+  /** Returns the {@link #nextHops} for a judge. */
+  public List<Sighting> sightings() {
+    return nextHops().entrySet().stream()
+        .map(it -> new Sighting(it.getKey(), null, it.getValue()))
+        .toList();
   }
 
   /** Waits until the service has exactly these {@link #routes}. */

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.LookupClient;
 import bindery.apiclient.ServerList;
-import bindery.deploy.kea.replies.GrantLedger.Grant;
 import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.model.HostPort;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Judge;
+import bindery.simulator.world.Sighting;
 import bindery.v1.HoldingPeriod;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
@@ -17,35 +19,33 @@ import com.google.protobuf.TextFormat;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /**
- * Compares the lease history with the {@link GrantLedger}, once. In each second, the history must
+ * Compares the lease history with the {@link KeaRecords}, once. In each second, the history must
  * have the true holder on the true line, or say that it does not know.
  *
  * <p>The feeder sees a change a little later than the client. So the truth of the previous second
  * also counts. So does what Kea stored instead, because the cluster cannot know more.
  */
-final class HistoryJudge {
+final class HistoryChecks {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   // Kea reads a clock that can be a few timer ticks behind.
   private static final long COARSE_CLOCK_MILLIS = 50;
 
-  private final GrantLedger ledger;
+  private final KeaRecords records;
   private final Random random;
   private final List<String> wrong = new ArrayList<>();
   private final Map<UnknownInterval.Reason, Integer> unknown =
       new EnumMap<>(UnknownInterval.Reason.class);
   private int seconds;
 
-  HistoryJudge(GrantLedger ledger, long seed) {
-    this.ledger = ledger;
+  HistoryChecks(KeaRecords records, long seed) {
+    this.records = records;
     random = new Random(seed);
   }
 
@@ -54,17 +54,9 @@ final class HistoryJudge {
    * at the last one.
    */
   void judge(Node node, long from, long to) throws ApiException, InterruptedException, IOException {
-    Map<String, List<Grant>> byAddress =
-        ledger.all().stream()
-            .sorted(Comparator.comparingLong(Grant::from))
-            .collect(
-                Collectors.groupingBy(
-                    grant -> GrantLedger.address(grant.lease()),
-                    TreeMap::new,
-                    Collectors.toList()));
     try (ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
       LookupClient client = new LookupClient(servers, TIMEOUT);
-      for (List<Grant> grants : byAddress.values()) {
+      for (List<LineGrant> grants : records.replies.byAddress()) {
         if (grants.get(grants.size() - 1).from() >= from * 1_000) {
           LeaseHistoryRequest request =
               LeaseHistoryRequest.newBuilder()
@@ -85,57 +77,43 @@ final class HistoryJudge {
     assertThat(seconds).isPositive();
   }
 
-  private void judge(LeaseHistoryResponse history, List<Grant> grants) {
+  private void judge(LeaseHistoryResponse history, List<LineGrant> replies) {
+    List<LineGrant> grants = new ArrayList<>(replies);
+    grants.addAll(records.stored.at(replies.get(0).lease()));
     for (long second = history.getFrom(); second <= history.getTo(); second++) {
       seconds++;
-      if (!isRight(history, second, grants)) {
+      Optional<Fault> fault = judge(history, second, grants);
+      if (fault.isPresent()) {
         wrong.add(
             "%s at %d: %s given %s"
-                .formatted(
-                    history.getAddress(), second, TextFormat.shortDebugString(history), grants));
+                .formatted(fault.get(), second, TextFormat.shortDebugString(history), replies));
         return;
       }
     }
   }
 
-  private boolean isRight(LeaseHistoryResponse history, long second, List<Grant> grants) {
+  private Optional<Fault> judge(LeaseHistoryResponse history, long second, List<LineGrant> grants) {
     for (UnknownInterval part : history.getUnknownList()) {
       if (part.getFrom() <= second && second <= part.getUntil()) {
         unknown.merge(part.getReason(), 1, Integer::sum);
-        return true;
+        return Optional.empty();
       }
     }
-    long start = (second - 1) * 1_000;
-    long end = (second + 1) * 1_000 + COARSE_CLOCK_MILLIS;
-    List<Grant> near =
-        grants.stream().filter(it -> it.from() < end && it.until() >= start).toList();
-    List<HoldingPeriod> periods =
+    List<Sighting> holders =
         history.getPeriodsList().stream()
             .filter(it -> it.getSince() <= second && second <= it.getUntil())
+            .map(HistoryChecks::sightingOf)
             .toList();
-    if (periods.isEmpty()) {
-      long heldUntil = start;
-      for (Grant grant : near) {
-        heldUntil =
-            grant.from() <= heldUntil && !ledger.isOverride(grant) ? grant.until() : heldUntil;
-      }
-      return heldUntil < end;
-    }
-    List<Grant> allowed = new ArrayList<>(near);
-    ledger.storedByKea(GrantLedger.address(grants.get(0).lease())).stream()
-        .filter(it -> it.from() < end && it.until() >= start)
-        .forEach(allowed::add);
-    return periods.stream()
-        .allMatch(period -> allowed.stream().anyMatch(grant -> matches(period, grant)));
+    long end = (second + 1) * 1_000 + COARSE_CLOCK_MILLIS - 1;
+    return Judge.judgeHistory(grants, holders, (second - 1) * 1_000, end);
   }
 
-  private static boolean matches(HoldingPeriod period, Grant grant) {
-    List<String> lines = period.getHolder().getRemoteIdsList();
-    return DhcpLease.keyOf(period.getLease()).equals(grant.lease())
-        && period.getHolder().getClient().equals(grant.client())
-        && (lines.isEmpty()
-            || period.getLineAssumed()
-            || lines.equals(List.of("32473:" + grant.line().name())));
+  private static Sighting sightingOf(HoldingPeriod period) {
+    String lines = String.join(",", period.getHolder().getRemoteIdsList());
+    return new Sighting(
+        DhcpLease.keyOf(period.getLease()),
+        period.getHolder().getClient(),
+        lines.isEmpty() || period.getLineAssumed() ? null : lines);
   }
 
   /** Returns the number of unknown seconds by reason, summed over all addresses. */

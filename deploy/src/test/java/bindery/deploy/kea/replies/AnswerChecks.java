@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.deploy.kea.SubscriberLine;
 import bindery.deploy.kea.SubscriberNetwork;
 import bindery.deploy.kea.SubscriberNetwork.Port;
-import bindery.deploy.kea.replies.GrantLedger.Grant;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.DhcpLease;
@@ -13,6 +12,10 @@ import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.cluster.Node;
 import bindery.deploy.testbed.router.ParsedClientData;
 import bindery.deploy.testbed.router.SocketRequestor;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Judge;
+import bindery.simulator.world.Ledger;
+import bindery.simulator.world.Sighting;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.errorprone.annotations.CanIgnoreReturnValue;
@@ -32,14 +35,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the cluster's answers, lookups and routes with the {@link GrantLedger}, once.
+ * Compares the cluster's answers, lookups and routes with the {@link KeaRecords}, once.
  *
  * <p>Each lease must be as its client was given it. It may instead be as Kea's own leasequery has
  * it, because the cluster cannot know more than Kea. If Kea has dropped the relay data, the line
  * must still be right, provided that the cluster knew it. Leases that expire meanwhile are not
  * judged.
  */
-final class AnswerJudge {
+final class AnswerChecks {
   private static final HexFormat HEX = HexFormat.of();
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final byte[] ANY_LINK = new byte[16];
@@ -48,7 +51,7 @@ final class AnswerJudge {
   private static final long MARGIN_MILLIS = 2_000;
 
   private final Testbed testbed;
-  private final GrantLedger ledger;
+  private final KeaRecords records;
   private final List<SubscriberLine> lines;
   private final long start = System.currentTimeMillis();
   private final Map<String, Holder> kea = new TreeMap<>();
@@ -59,9 +62,9 @@ final class AnswerJudge {
 
   private record Holder(String client, @Nullable SubscriberLine line) {}
 
-  AnswerJudge(Testbed testbed, GrantLedger ledger, List<SubscriberLine> lines) {
+  AnswerChecks(Testbed testbed, KeaRecords records, List<SubscriberLine> lines) {
     this.testbed = testbed;
-    this.ledger = ledger;
+    this.records = records;
     this.lines = lines;
   }
 
@@ -88,13 +91,29 @@ final class AnswerJudge {
           .filter(lease -> !isOnLink(lease, link))
           .forEach(lease -> wrong.add(lease + " is on the link of " + link));
     }
-    Set<String> leases = new TreeSet<>(ours.keySet());
-    ledger.latest().forEach(grant -> leases.add(grant.lease()));
-    for (String lease : leases) {
-      if (isStable(lease) && !isAcceptable(lease)) {
-        wrong.add(
-            "%s: ours %s, Kea's %s, given %s"
-                .formatted(lease, ours.get(lease), kea.get(lease), ledger.latest(lease)));
+    List<LineGrant> live =
+        records.replies.latest().stream()
+            .filter(it -> it.validUntil() > start && !it.isRegistered())
+            .toList();
+    List<Sighting> seen = new ArrayList<>();
+    ours.forEach(
+        (lease, it) ->
+            seen.add(
+                new Sighting(
+                    lease,
+                    it.client(),
+                    it.line() == null ? "no line" : LineGrant.nameOf(it.line()))));
+    Judge judge = new Judge(seen);
+    for (Fault fault : judge.judgeRoutes(live, live)) {
+      if (isStable(fault.subject()) && !isAsInKea(fault.subject())) {
+        wrong.add(fault + "; Kea has " + kea.get(fault.subject()));
+      }
+    }
+    for (LineGrant grant : live) {
+      if (isStable(grant.lease()) && judge.judgeRoute(grant).isEmpty()) {
+        Holder keas = kea.get(grant.lease());
+        withoutKeaLine += keas != null && keas.line() == null ? 1 : 0;
+        grant.isConfirmed = true;
       }
     }
     assertThat(wrong).isEmpty();
@@ -105,40 +124,34 @@ final class AnswerJudge {
   }
 
   private boolean isOnLink(String lease, String link) {
-    return ledger.latest(lease).map(grant -> grant.line().port().link.equals(link)).orElse(true);
+    return records.latest(lease).map(grant -> grant.line.port().link.equals(link)).orElse(true);
   }
 
   // Kea and the cluster count lifetimes in whole seconds.
   private boolean isStable(String lease) {
     long now = System.currentTimeMillis();
-    return ledger
+    return records
         .latest(lease)
-        .filter(grant -> grant.line().port() == Port.DSL)
+        .filter(grant -> grant.line.port() == Port.DSL)
         .filter(
             grant ->
                 grant.from() + SubscriberNetwork.DSL_LIFETIME_SECONDS * 1_000 + MARGIN_MILLIS
                     > start)
-        .filter(grant -> grant.until() - MARGIN_MILLIS < now)
+        .filter(grant -> grant.validUntil() - MARGIN_MILLIS < now)
         .isEmpty();
   }
 
-  private boolean isAcceptable(String lease) {
+  private boolean isAsInKea(String lease) {
     Holder our = ours.get(lease);
     Holder keas = kea.get(lease);
-    Grant grant =
-        ledger.latest(lease).filter(it -> it.until() > start && !it.isRegistered()).orElse(null);
-    Holder truth = grant == null ? null : new Holder(grant.client(), grant.line());
-    if (Objects.equals(our, truth)) {
-      if (grant != null) {
-        withoutKeaLine += keas != null && keas.line() == null ? 1 : 0;
-        ledger.confirm(grant);
-      }
-      return true;
-    }
     if (our == null || keas == null || keas.line() != null) {
       return Objects.equals(our, keas);
     }
-    return our.client().equals(keas.client()) && (grant == null || !ledger.isConfirmed(grant));
+    return our.client().equals(keas.client())
+        && records
+            .latest(lease)
+            .filter(it -> it.validUntil() > start && !it.isRegistered() && it.isConfirmed)
+            .isEmpty();
   }
 
   /** Judges every query type at every node, for these clients and their lines. */
@@ -160,20 +173,20 @@ final class AnswerJudge {
             SocketRequestor.byClient(HEX.parseHex(client), ANY_LINK, true),
             lease -> Objects.requireNonNull(ours.get(lease)).client().equals(client));
       }
-      List<Grant> grants =
-          ledger.latest().stream().filter(it -> clients.contains(it.client())).toList();
-      for (SubscriberLine line : grants.stream().map(Grant::line).distinct().toList()) {
+      List<LineGrant> grants =
+          records.replies.latest().stream().filter(it -> clients.contains(it.client())).toList();
+      for (SubscriberLine line : grants.stream().map(it -> it.line).distinct().toList()) {
         expectByLine(
             address, SocketRequestor.byRemote(line.remoteId(), ANY_LINK, true), line::equals);
       }
-      for (Grant grant : grants) {
+      for (LineGrant grant : grants) {
         judgeAddress(address, grant);
       }
     }
   }
 
-  private void judgeAddress(InetSocketAddress node, Grant grant) throws IOException {
-    byte[] address = HEX.parseHex(GrantLedger.address(grant.lease()));
+  private void judgeAddress(InetSocketAddress node, LineGrant grant) throws IOException {
+    byte[] address = HEX.parseHex(Ledger.addressOf(grant.lease()));
     Holder found =
         query(node, SocketRequestor.byAddress(address, ANY_LINK, true), NOT_CONFIGURED)
             .get(grant.lease());
@@ -197,9 +210,9 @@ final class AnswerJudge {
     right.removeIf(
         lease ->
             !isStable(lease)
-                || ledger
+                || records
                     .latest(lease)
-                    .filter(it -> it.until() > start && matches.test(it.line()))
+                    .filter(it -> it.validUntil() > start && matches.test(it.line))
                     .isEmpty());
     assertThat(found.keySet()).containsAll(right);
   }
@@ -243,8 +256,8 @@ final class AnswerJudge {
     }
     Map<String, String> expected = new TreeMap<>();
     ours.forEach((lease, holder) -> expected.put(lease, describe(holder, false)));
-    ledger.latest().stream()
-        .filter(Grant::isRegistered)
+    records.replies.latest().stream()
+        .filter(LineGrant::isRegistered)
         .forEach(it -> expected.put(it.lease(), describe(new Holder(it.client(), null), true)));
     assertSameStable(found, expected, "lease find");
   }
@@ -254,7 +267,7 @@ final class AnswerJudge {
     return String.join(
         " ",
         holder.client(),
-        line == null ? "" : "32473:" + line.name(),
+        line == null ? "" : LineGrant.nameOf(line),
         line == null ? "" : line.modem(),
         String.valueOf(isRegistered));
   }

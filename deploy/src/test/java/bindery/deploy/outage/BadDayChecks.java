@@ -3,7 +3,6 @@ package bindery.deploy.outage;
 import static java.util.stream.Collectors.toSet;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.deploy.outage.BadDayCustomers.Grant;
 import bindery.deploy.testbed.Testbed;
 import bindery.deploy.testbed.client.SimulatedRelayHop;
 import bindery.deploy.testbed.cluster.Node;
@@ -12,11 +11,13 @@ import bindery.deploy.testbed.router.ParsedClientData;
 import bindery.deploy.testbed.router.Router;
 import bindery.deploy.testbed.router.SocketRequestor;
 import bindery.model.HostPort;
+import bindery.simulator.world.Fault;
+import bindery.simulator.world.Judge;
+import bindery.simulator.world.Sighting;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +29,11 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares answers and kernel routes with the {@link RouteOracle}. It queries each running node and
- * HAProxy, boots a router from each of them, and watches the router that keeps running. A fault
- * that outlasts its wait is counted, and the day continues.
+ * Has answers and kernel routes judged by what the {@link RouteOracle} requires. It queries each
+ * running node and HAProxy, boots a router from each of them, and watches the router that keeps
+ * running. A fault that outlasts its wait is counted, and the day continues.
  */
-final class RouteJudge {
+final class BadDayChecks {
   private static final Duration BOOT_TIMEOUT = Duration.ofSeconds(60);
   // Much less than the minute after which a takeover could hide that a host was not fed.
   private static final Duration TWO_HOSTS_TIMEOUT = Duration.ofSeconds(25);
@@ -50,12 +51,12 @@ final class RouteJudge {
   private int nextTable = 101;
 
   /** A node or HAProxy, and the grants that its answers must contain. */
-  private record Server(String name, String address, Supplier<List<Grant>> required) {}
+  private record Server(String name, String address, Supplier<List<PrefixGrant>> required) {}
 
   /** The leases that a server returns for all ports, and the errors that ended its answers. */
-  private record Answers(Map<String, ParsedClientData> leases, List<RouteFault> errors) {}
+  private record Answers(List<Sighting> leases, List<Fault> errors) {}
 
-  RouteJudge(Testbed testbed, BadDayCluster cluster, RouteOracle oracle) {
+  BadDayChecks(Testbed testbed, BadDayCluster cluster, RouteOracle oracle) {
     this.testbed = testbed;
     this.cluster = cluster;
     this.oracle = oracle;
@@ -97,10 +98,7 @@ final class RouteJudge {
       await(
           check,
           BadDayRun.waitFor(check),
-          () -> {
-            Answers answers = askAndRecord();
-            return lastGrantFaults(answers, new RouteExpectation(oracle.undelivered(), List.of()));
-          });
+          () -> faultsOf(askAndRecord().leases(), oracle.undelivered(), List.of()));
     }
   }
 
@@ -123,17 +121,17 @@ final class RouteJudge {
   void judgeTwoHosts(String when, Duration duration) {
     String check = "the answers " + when;
     long start = System.nanoTime();
-    Supplier<List<RouteFault>> faults = () -> completenessFaults(oracle.liveAtServer());
+    Supplier<List<Fault>> faults = () -> completenessFaults(oracle.liveAtServer());
     await(check, BadDayRun.waitFor(check).atMost(TWO_HOSTS_TIMEOUT), faults);
     watch(check, duration.minusNanos(System.nanoTime() - start), faults);
     judgeRunningRouter();
   }
 
   /** Waits until there is no new fault, and counts those that remain at the timeout. */
-  private void await(String check, ConditionFactory wait, Supplier<List<RouteFault>> faults) {
-    List<RouteFault> lastFailure = new ArrayList<>();
+  private void await(String check, ConditionFactory wait, Supplier<List<Fault>> faults) {
+    List<Fault> lastFailure = new ArrayList<>();
     try {
-      List<RouteFault> remaining =
+      List<Fault> remaining =
           wait.until(
               faults::get,
               found -> {
@@ -154,7 +152,7 @@ final class RouteJudge {
   }
 
   /** Counts every fault during this real time, even one that ends by itself. */
-  private void watch(String check, Duration duration, Supplier<List<RouteFault>> faults) {
+  private void watch(String check, Duration duration, Supplier<List<Fault>> faults) {
     long end = System.nanoTime() + duration.toNanos();
     BadDayRun.waitFor("the end of the check of " + check)
         .pollInterval(Duration.ofSeconds(1))
@@ -165,22 +163,21 @@ final class RouteJudge {
             });
   }
 
-  private List<RouteFault> completenessFaults(List<Grant> required) {
+  private List<Fault> completenessFaults(List<PrefixGrant> required) {
     Answers answers = askAndRecord();
-    List<RouteFault> faults = new ArrayList<>(answers.errors());
-    faults.addAll(lastGrantFaults(answers, new RouteExpectation(required, oracle.testGrants())));
+    List<Fault> faults = new ArrayList<>(answers.errors());
+    faults.addAll(faultsOf(answers.leases(), required, oracle.testGrants()));
     return faults;
   }
 
-  private static List<RouteFault> lastGrantFaults(Answers answers, RouteExpectation expected) {
-    List<RouteFault> faults = new ArrayList<>(expected.answerFaults(answers.leases()));
-    faults.addAll(expected.outdatedIn(answers.leases()));
-    return faults;
+  private List<Fault> faultsOf(
+      List<Sighting> seen, List<PrefixGrant> required, List<PrefixGrant> unwanted) {
+    return new Judge(seen).judgeRoutes(required, oracle.allExcept(unwanted));
   }
 
   private Answers askAndRecord() {
     Answers answers = ask(cluster.runningNodes().get(0).leasequeryAddress());
-    oracle.recordAnswer(answers.leases());
+    oracle.recordAnswer(new Judge(answers.leases()));
     return answers;
   }
 
@@ -196,9 +193,10 @@ final class RouteJudge {
    * ended one.
    */
   void judgeAfterRepair() {
-    List<Grant> ended = oracle.ended();
+    List<PrefixGrant> ended = oracle.ended();
     assertThat(ended).as("ended leases to judge").isNotEmpty();
-    List<Grant> unwanted = Stream.concat(ended.stream(), oracle.testGrants().stream()).toList();
+    List<PrefixGrant> unwanted =
+        Stream.concat(ended.stream(), oracle.testGrants().stream()).toList();
     awaitProxy();
     for (Server server : servers()) {
       String check = "the answers of " + server.name();
@@ -265,15 +263,14 @@ final class RouteJudge {
     await(
         check,
         BadDayRun.waitFor(check).pollInterval(POLL_INTERVAL).during(stableFor),
-        () ->
-            new RouteExpectation(requiredWhileRunning(), List.of()).routeFaults(router.nextHops()));
-    installed = requiredWhileRunning().stream().map(Grant::prefix).collect(toSet());
+        () -> faultsOf(router.sightings(), requiredWhileRunning(), List.of()));
+    installed = requiredWhileRunning().stream().map(PrefixGrant::lease).collect(toSet());
   }
 
-  private List<Grant> requiredWhileRunning() {
-    List<Grant> answered = proxy != null ? oracle.requiredThroughProxy() : oracle.required();
-    Stream<Grant> kept =
-        oracle.requiredOnceInstalled().stream().filter(grant -> installed.contains(grant.prefix()));
+  private List<PrefixGrant> requiredWhileRunning() {
+    List<PrefixGrant> answered = proxy != null ? oracle.requiredThroughProxy() : oracle.required();
+    Stream<PrefixGrant> kept =
+        oracle.requiredOnceInstalled().stream().filter(grant -> installed.contains(grant.lease()));
     return Stream.concat(answered.stream(), kept).distinct().toList();
   }
 
@@ -308,7 +305,7 @@ final class RouteJudge {
     return router;
   }
 
-  private void bootRouters(List<Grant> unwanted) {
+  private void bootRouters(List<PrefixGrant> unwanted) {
     Map<Server, Router> routers = new LinkedHashMap<>();
     try {
       for (Server server : servers()) {
@@ -325,16 +322,15 @@ final class RouteJudge {
     }
   }
 
-  private static List<RouteFault> faults(Map<Server, Router> routers, List<Grant> unwanted) {
-    List<RouteFault> faults = new ArrayList<>();
+  private List<Fault> faults(Map<Server, Router> routers, List<PrefixGrant> unwanted) {
+    List<Fault> faults = new ArrayList<>();
     routers.forEach(
         (server, router) -> {
           if (!router.hasAnswer()) {
-            faults.add(RouteFault.failure(server.name() + ": the router has no successful answer"));
+            faults.add(Fault.failure(server.name() + ": the router has no successful answer"));
           }
-          RouteExpectation expected = new RouteExpectation(server.required().get(), unwanted);
           Stream.concat(
-                  expected.routeFaults(router.nextHops()).stream(),
+                  faultsOf(router.sightings(), server.required().get(), unwanted).stream(),
                   answerFaults(server, unwanted).stream())
               .forEach(fault -> faults.add(fault.at(server.name())));
         });
@@ -342,17 +338,18 @@ final class RouteJudge {
   }
 
   // Other routers discard an answer that ends with an error, so the routes alone are not enough.
-  private static List<RouteFault> answerFaults(Server server, List<Grant> unwanted) {
+  private List<Fault> answerFaults(Server server, List<PrefixGrant> unwanted) {
     Answers answers = ask(server.address());
-    List<RouteFault> faults = new ArrayList<>(answers.errors());
-    faults.addAll(
-        new RouteExpectation(server.required().get(), unwanted).answerFaults(answers.leases()));
+    List<Fault> faults = new ArrayList<>(answers.errors());
+    faults.addAll(faultsOf(answers.leases(), server.required().get(), unwanted));
+    // An earlier grant is enough here, because the last one may have an excuse.
+    faults.removeIf(fault -> fault.kind() == Fault.Kind.OUTDATED);
     return faults;
   }
 
   private static Answers ask(String server) {
     HostPort address = HostPort.parse(server);
-    Answers answers = new Answers(new HashMap<>(), new ArrayList<>());
+    Answers answers = new Answers(new ArrayList<>(), new ArrayList<>());
     for (int port : BadDay.PORTS) {
       String link = Router.linkAddress(port);
       try {
@@ -361,15 +358,21 @@ final class RouteJudge {
                 new InetSocketAddress(address.host(), address.port()),
                 SocketRequestor.byLink(SimulatedRelayHop.parseAddress(link), false));
         for (ParsedClientData client : answer.clientData()) {
-          client.leases().keySet().forEach(prefix -> answers.leases().put(prefix, client));
+          client
+              .leases()
+              .forEach(
+                  (prefix, left) -> {
+                    long serial = left.valid() - left.preferred();
+                    answers
+                        .leases()
+                        .add(new Sighting(prefix, client.client(), null, serial, serial));
+                  });
         }
         if (answer.finalStatus() != 0) {
-          answers
-              .errors()
-              .add(RouteFault.failure("status " + answer.finalStatus() + " for " + link));
+          answers.errors().add(Fault.failure("status " + answer.finalStatus() + " for " + link));
         }
       } catch (IOException e) {
-        answers.errors().add(RouteFault.failure(e + " for " + link));
+        answers.errors().add(Fault.failure(e + " for " + link));
       }
     }
     return answers;
