@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** Stands in for Raft: it is the leader of a cluster of one, and applies each command at once. */
 final class LocalReplica implements ReplicatedStore {
@@ -29,12 +30,15 @@ final class LocalReplica implements ReplicatedStore {
 
   private final BindingStore store;
   private final Scheduler clock;
+  private final Function<Commit, Result> afterCommit;
   private long lastEntryMillis;
   private NodeReport report = NodeReport.getDefaultInstance();
 
-  LocalReplica(BindingStore store, Scheduler clock) {
+  /** Creates the replica. {@code afterCommit} returns the result that the proposer gets. */
+  LocalReplica(BindingStore store, Scheduler clock, Function<Commit, Result> afterCommit) {
     this.store = store;
     this.clock = clock;
+    this.afterCommit = afterCommit;
   }
 
   Result apply(Command command) {
@@ -44,7 +48,8 @@ final class LocalReplica implements ReplicatedStore {
             .setLevel(Math.max(1, command.getLevel()))
             .setProposedAtMillis(lastEntryMillis)
             .build();
-    return store.apply(TERM, Math.max(0, store.applied().index()) + 1, entry);
+    Result result = store.apply(TERM, Math.max(0, store.applied().index()) + 1, entry);
+    return afterCommit.apply(new Commit(entry, result));
   }
 
   /** Advances cluster time with an empty entry, as an idle leader does. */

@@ -6,12 +6,18 @@ import bindery.log.v1.Identity;
 import bindery.log.v1.Result;
 import bindery.log.v1.SetCluster;
 import bindery.model.Bytes;
+import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
+import bindery.model.LeaseKey;
 import bindery.simulator.time.EventLoop;
 import bindery.simulator.time.Program;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
+import bindery.store.rocks.PinnedSnapshot;
 import bindery.store.rocks.StoreOptions;
+import bindery.store.row.BindingCodec;
+import bindery.store.row.BindingKey;
+import bindery.store.row.ColumnFamily;
 import bindery.store.tool.IncarnationReset;
 import bindery.wire.ClientData;
 import com.google.protobuf.ByteString;
@@ -19,7 +25,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Stands for the whole cluster: one node with a real store, which can be killed, started again and
@@ -38,18 +47,36 @@ public final class SimulatedNode implements AutoCloseable {
   private BindingStore store;
   private NodeProcess process;
   private int snapshots;
+  private Consumer<Commit> commitListener = commit -> {};
+  private boolean losesResults;
 
   /** Starts a node without a cluster. Call {@link #bootstrap} before the event loop runs. */
   public SimulatedNode(EventLoop loop, Path directory) {
     this.loop = loop;
     this.directory = directory;
     store = BindingStore.open(directory.resolve("store"), OPTIONS);
-    process = newProcess(loop, store);
+    process = newProcess(loop, store, this::afterCommit);
   }
 
-  private static NodeProcess newProcess(EventLoop loop, BindingStore store) {
+  private static NodeProcess newProcess(
+      EventLoop loop, BindingStore store, Function<Commit, Result> afterCommit) {
     Program program = loop.newProgram("the node", loop.clock(() -> 0));
-    return new NodeProcess(program, new LocalReplica(store, program));
+    return new NodeProcess(program, new LocalReplica(store, program, afterCommit));
+  }
+
+  private Result afterCommit(Commit commit) {
+    commitListener.accept(commit);
+    return losesResults ? commit.withoutResultsOfUpdates() : commit.result();
+  }
+
+  /** Calls one listener after each log entry, before anything else runs. */
+  public void onCommit(Consumer<Commit> listener) {
+    commitListener = listener;
+  }
+
+  /** Sets whether Kea's updates get the result {@code SEEN_BEFORE}, as after a node's failure. */
+  public void setLosesResults(boolean losesResults) {
+    this.losesResults = losesResults;
   }
 
   private static byte[] incarnation(int number) {
@@ -90,7 +117,7 @@ public final class SimulatedNode implements AutoCloseable {
   /** Starts the node, unless it is up. */
   public void start() {
     if (!isUp()) {
-      process = newProcess(loop, store);
+      process = newProcess(loop, store, this::afterCommit);
     }
   }
 
@@ -156,6 +183,22 @@ public final class SimulatedNode implements AutoCloseable {
   /** Returns the decoded answer to a bulk leasequery; empty after an error status. */
   public Optional<List<ClientData>> queryByLink(Ipv6Address link) {
     return process.queryByLink(link);
+  }
+
+  /** Returns the end of a stored lease by Kea's clock, in seconds since the start of the day. */
+  public long storedExpiry(LeaseKey lease) {
+    try (StoreView view = view()) {
+      BindingKey key = view.bindingOf(lease).orElseThrow();
+      PinnedSnapshot pinned = view.pin();
+      try {
+        byte[] row =
+            Objects.requireNonNull(pinned.reader().get(ColumnFamily.BINDING, key.toBytes()));
+        long end = BindingCodec.decode(key, row).indexedLease(lease).validEnd();
+        return DhcpTime.toUnixSeconds(end) - EventLoop.START_SECONDS;
+      } finally {
+        pinned.release();
+      }
+    }
   }
 
   /** Returns a snapshot of the store, which the caller closes. */

@@ -171,6 +171,15 @@ public record Day(
     return setup != Setup.KEA_CSV_PAIR && events.stream().allMatch(event -> event.kind().isCalm());
   }
 
+  /** Returns whether the cluster is compared with Kea, as on an {@link HaDay}. */
+  boolean isHaDay() {
+    return has(EventKind.COMPARE);
+  }
+
+  boolean has(EventKind kind) {
+    return events.stream().anyMatch(event -> event.kind() == kind);
+  }
+
   /** Returns whether the day has one planned job, and otherwise only ordinary life. */
   public boolean isMaintenance() {
     List<EventKind> others =

@@ -12,8 +12,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
-import java.util.Set;
 
 /**
  * Plays one day in ticks of 30 s, and has it judged after each tick. Within a tick, the programs
@@ -44,11 +42,9 @@ public final class DayRunner {
     this.node = node;
     site = new Site(day, directory, loop, node, promises, story);
     scorer = new DayScorer(node, promises, day.isCalm(), day.maintenanceEnd(), story);
-    Set<EventKind> separations = EnumSet.of(EventKind.PARTITION, EventKind.STOP_KEA);
     servers =
         new ServerComparison(
-            site.hostsServingWith(site.hosts().get(0)).stream().map(Host::kea).toList(),
-            day.events().stream().map(Event::kind).anyMatch(separations::contains));
+            site.hostsServingWith(site.hosts().get(0)).stream().map(Host::kea).toList());
     site.hosts().forEach(host -> host.kea().onRow(row -> hasKeaWritten = true));
   }
 
@@ -91,6 +87,9 @@ public final class DayRunner {
         }
       }
       site.start();
+      if (day.isHaDay()) {
+        node.onCommit(commit -> scorer.checkCommit(servers, commit, site.links()));
+      }
       for (int now = 0; now <= day.seconds(); now += Day.TICK) {
         playTick(now);
       }
@@ -104,6 +103,11 @@ public final class DayRunner {
   private void apply(Event event) {
     site.story().addEvent(event.describe());
     event.kind().apply(site, event);
+    switch (event.kind()) {
+      case PARTITION, STOP_KEA -> servers.recordSeparation();
+      case RELOAD -> servers.expectReconciliation();
+      default -> {}
+    }
   }
 
   private void playTick(int now) {
@@ -123,8 +127,10 @@ public final class DayRunner {
     node.runJobs();
     scorer.sample(site.links(), now, now == day.seconds());
     for (Event event : day.events()) {
-      if (event.kind() == EventKind.COMPARE && now <= event.time()) {
-        scorer.compare(servers, site.links(), now, now == event.time());
+      if (event.time() == now && event.kind() == EventKind.COMPARE) {
+        scorer.compare(servers, site.links(), now, day.has(EventKind.SHIFT_CLOCK));
+      } else if (event.time() == now && event.kind() == EventKind.CHECK_OLD_COPIES) {
+        scorer.checkOldCopies(servers, site.host(event).kea());
       }
     }
   }

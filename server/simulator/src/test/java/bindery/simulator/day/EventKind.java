@@ -372,11 +372,45 @@ public enum EventKind {
       "%s gets another prefix by a reservation. Kea deletes the old lease without an update",
       (site, event) -> site.clients().reserve(event.number(0)),
       CUSTOMER),
+  SHIFT_CLOCK( // CLOCK cannot include pairs, because that would change the recorded days
+      HA_DAY,
+      HA,
+      CLOCK.sentence,
+      CLOCK.action,
+      HOST,
+      Choice.number(60, -60, 10, -10, 900, -900),
+      DURATION),
+  LOSE_RESULTS(
+      HA_DAY,
+      HA,
+      "the feeders lose the cluster's results of Kea's updates %s",
+      (site, event) -> site.failures().loseResultsFor(event.number(0)),
+      DURATION),
+  LOSE_STATE(
+      HA_DAY,
+      HA,
+      "the feeder on %s crashes, loses its state directory, and stays down %s",
+      (site, event) -> site.host(event).loseFeederStateFor(event.number(1)),
+      HOST,
+      DURATION),
+  SLOW_KEA(
+      HA_DAY,
+      HA,
+      "Kea on %s responds slowly %s, so its leases can be outdated when they reach a feeder",
+      (site, event) -> site.host(event).slowResponses().lastFor(event.number(1)),
+      HOST,
+      DURATION),
   COMPARE(
       HA_DAY,
       HA,
       "the cluster must now have the same leases as Kea",
       (site, event) -> {}), // DayRunner compares at the end of the tick
+  CHECK_OLD_COPIES(
+      HA_DAY,
+      HA_PAIR,
+      "no replaced lease of which %s had an old copy may be back in the cluster",
+      (site, event) -> {}, // as with COMPARE
+      HOST),
 
   // Commands
   NEW_SUBNET(

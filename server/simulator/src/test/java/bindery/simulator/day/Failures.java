@@ -11,6 +11,7 @@ final class Failures {
   private final Site site;
   private final Outage clusterFailure;
   private final Outage partition;
+  private final Outage lostResults;
   private Optional<Host> synchronizing = Optional.empty();
 
   /** Says what the clients do just before a power cut. */
@@ -28,6 +29,12 @@ final class Failures {
     this.site = site;
     clusterFailure = new Outage(site.agenda(), this::startNode);
     partition = new Outage(site.agenda(), this::endPartition);
+    lostResults = new Outage(site.agenda(), () -> site.node().setLosesResults(false));
+  }
+
+  void loseResultsFor(int seconds) {
+    site.node().setLosesResults(true);
+    lostResults.lastFor(seconds);
   }
 
   void killNodeFor(int seconds) {

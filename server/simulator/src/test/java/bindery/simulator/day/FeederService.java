@@ -116,7 +116,8 @@ final class FeederService {
             ? new HaFeeder(
                 name.orElseThrow(),
                 host,
-                site.serversKnownTo(host),
+                site.serversKnownTo(host, program),
+                site::checkResponse,
                 limits,
                 channel.asServerList(),
                 environment)

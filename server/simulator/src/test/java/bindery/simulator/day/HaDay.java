@@ -7,7 +7,8 @@ import java.util.SplittableRandom;
 
 /**
  * Draws a short day for {@code kea-ha}, on which a few leases change very often. Every failure
- * ends, and then a feeder reconciles.
+ * ends, and then a feeder reconciles. After reservations, one server of a pair then restarts with
+ * its old copies of the replaced leases.
  */
 final class HaDay {
   private static final int EVENTS = 50;
@@ -18,6 +19,8 @@ final class HaDay {
   // Longer than any failure of such a day, and than the start of a feeder after it.
   private static final int REPAIR_SECONDS = 300;
   private static final int RECONCILIATION_SECONDS = 120;
+  // Long enough for the partner to serve alone.
+  private static final int RESTART_SECONDS = 90;
 
   private static final List<EventKind> ROUTINE =
       List.of(
@@ -33,8 +36,12 @@ final class HaDay {
           EventKind.BACKDATE_LEASE,
           EventKind.RESERVE,
           EventKind.LOSE_UPDATES,
+          EventKind.LOSE_RESULTS,
+          EventKind.SHIFT_CLOCK,
+          EventKind.SLOW_KEA,
           EventKind.STOP_KEA,
           EventKind.KILL_FEEDER,
+          EventKind.LOSE_STATE,
           EventKind.CUT_OFF,
           EventKind.RELOAD);
 
@@ -69,6 +76,20 @@ final class HaDay {
     events.add(new Event(repaired, EventKind.RELOAD, List.of(host)));
     int end = repaired + RECONCILIATION_SECONDS;
     events.add(new Event(end, EventKind.COMPARE, List.of()));
+    if (setup.isPair() && failures.contains(EventKind.RESERVE)) {
+      // The primary makes most reservations, so most old copies are the standby's.
+      String restarted = random.nextInt(4) == 0 ? "A" : "B";
+      // Few copies outlast the failures and the reuse of prefixes, so a late newcomer adds one.
+      List<String> newcomer = List.of("" + (2 * clientsPerLink + 1));
+      events.add(new Event(repaired - 3 * Day.TICK, EventKind.ARRIVE, newcomer));
+      events.add(new Event(repaired - 2 * Day.TICK, EventKind.RESERVE, newcomer));
+      end += Day.TICK;
+      events.add(new Event(end, EventKind.STOP_KEA, List.of(restarted, "" + RESTART_SECONDS)));
+      end += RESTART_SECONDS + Day.TICK;
+      events.add(new Event(end, EventKind.RELOAD, List.of(restarted)));
+      end += RECONCILIATION_SECONDS;
+      events.add(new Event(end, EventKind.CHECK_OLD_COPIES, List.of(restarted)));
+    }
     events.sort(Comparator.comparingInt(Event::time));
     return new Day(setup, clientsPerLink, POOL, LIFETIME, random.nextBoolean(), end, events);
   }

@@ -28,10 +28,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Runs {@code bindery feed kea-ha} as its service does, but without HTTP. Its options have their
- * defaults. Only its queues are smaller, in proportion to the site.
+ * defaults. Only its queues and pages are smaller, in proportion to the site.
  */
 final class HaFeeder implements Feeder, HaTransport {
   private static final InetSocketAddress ADDRESS =
@@ -44,6 +45,7 @@ final class HaFeeder implements Feeder, HaTransport {
   private final HaOptions options;
   private final TrackingLimits limits;
   private final List<KeaModelClient> keas;
+  private final Consumer<String> onResponse;
   private final ServerList servers;
   private final FeederEnvironment environment;
   private Optional<HaConnector> connector = Optional.empty();
@@ -55,15 +57,18 @@ final class HaFeeder implements Feeder, HaTransport {
    * Creates the feeder.
    *
    * @param keas the servers in {@code --kea}
+   * @param onResponse gets the response to each update
    */
   HaFeeder(
       String name,
       Host host,
       List<KeaModelClient> keas,
+      Consumer<String> onResponse,
       TrackingLimits limits,
       ServerList servers,
       FeederEnvironment environment) {
     this.keas = keas;
+    this.onResponse = onResponse;
     this.servers = servers;
     this.environment = environment;
     this.limits = limits;
@@ -77,7 +82,7 @@ final class HaFeeder implements Feeder, HaTransport {
             CommitWait.AUTO,
             ACK_WITHIN,
             RECONCILE_EVERY,
-            PAGE_LEASES,
+            Math.min(PAGE_LEASES, limits.conflicts()),
             host.stateDirectory(),
             Optional.of(host.kea().configFile()),
             /* controlSocket= */ Optional.empty(),
@@ -123,8 +128,8 @@ final class HaFeeder implements Feeder, HaTransport {
 
   @Override
   public void receive(HaUpdate update) {
-    // Kea ignores the response of a backup peer.
-    var unused = listening.map(commands -> commands.handle(update.toCommand()));
+    var unused =
+        listening.map(commands -> commands.handle(update.toCommand()).thenAccept(onResponse));
   }
 
   @Override

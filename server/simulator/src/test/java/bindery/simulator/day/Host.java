@@ -27,6 +27,7 @@ final class Host {
   private final Outage keaFailure;
   private final Outage rejectedUpdates;
   private final Outage wrongClock;
+  private final Outage slowResponses;
   private boolean isKeaEnabled;
   private long secondsAhead;
   private int reinstallations;
@@ -56,6 +57,7 @@ final class Host {
             () ->
                 site.story().addEvent("Kea's updates reach the feeder on host " + name + " again"));
     wrongClock = new Outage(agenda, this::correctClock);
+    slowResponses = new Outage(agenda, () -> {});
     if (day.setup().usesHa()) {
       kea.onUpdate(this::sendToFeeder);
     } else {
@@ -199,6 +201,15 @@ final class Host {
 
   void rejectUpdatesFor(int seconds) {
     rejectedUpdates.lastFor(seconds);
+  }
+
+  Outage slowResponses() {
+    return slowResponses;
+  }
+
+  void loseFeederStateFor(int seconds) {
+    feeder.killFor(seconds);
+    disk.removeFilesIn(stateDirectory());
   }
 
   /** Replaces any earlier error of the clock. */

@@ -1,5 +1,6 @@
 package bindery.simulator.day;
 
+import bindery.base.Scheduler;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.judge.Story;
@@ -9,6 +10,7 @@ import bindery.simulator.kea.KeaPair;
 import bindery.simulator.time.EventLoop;
 import bindery.store.BindingStore;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -28,6 +30,8 @@ final class Site {
   static final int INITIAL_LINKS = 2;
 
   private static final int RELEASED_LEVEL = 11;
+  // The event loop resumes after this time only when the clients of the tick have acted.
+  private static final Duration SLOW_RESPONSE = Duration.ofMillis(200);
 
   private final Day day;
   private final Path directory;
@@ -165,10 +169,33 @@ final class Site {
   }
 
   /** Returns the servers that {@code kea-ha} on a host reads. */
-  List<KeaModelClient> serversKnownTo(Host feederHost) {
+  List<KeaModelClient> serversKnownTo(Host feederHost, Scheduler feeder) {
     return hostsServingWith(feederHost).stream()
-        .map(host -> new KeaModelClient(host.kea(), pair, () -> reaches(feederHost, host)))
+        .map(
+            host ->
+                new KeaModelClient(
+                    host.kea(),
+                    pair,
+                    () -> reaches(feederHost, host),
+                    () -> awaitResponse(host, feeder)))
         .toList();
+  }
+
+  private static void awaitResponse(Host server, Scheduler feeder) {
+    try {
+      if (server.slowResponses().isActive()) {
+        feeder.sleep(SLOW_RESPONSE);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Reports a crash if a feeder refuses an update on an HA day, where all are valid. */
+  void checkResponse(String response) {
+    if (!response.startsWith("{\"result\":0") && day.isHaDay()) {
+      loop.reportFailure("Kea's update", new IllegalStateException(response));
+    }
   }
 
   /** Returns the hosts of the pair, or only this host. */

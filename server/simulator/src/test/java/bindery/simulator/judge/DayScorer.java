@@ -1,7 +1,9 @@
 package bindery.simulator.judge;
 
 import bindery.admin.health.SourceWarning;
+import bindery.simulator.cluster.Commit;
 import bindery.simulator.cluster.SimulatedNode;
+import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.Lease;
 import bindery.simulator.world.Judge;
 import bindery.store.StoreView;
@@ -94,34 +96,43 @@ public final class DayScorer {
     warnings = names;
   }
 
+  /** Checks that a log entry has undone no lease of the servers, and has refused nothing. */
+  public void checkCommit(ServerComparison servers, Commit commit, int links) {
+    countUnrepaired(servers.checkCommit(commit, routes.queryWithStoredVersions(links)));
+  }
+
   /**
-   * Checks that no lease of the servers was undone.
+   * Checks that the answers equal the servers' leases, with no open gap and an intact store.
    *
-   * @param isRepaired whether the answers must also equal the servers' leases, with no open gap and
-   *     an intact store
+   * @param hadWrongClock whether the lifetimes in the answers may still make up for a clock
    */
-  public void compare(ServerComparison servers, int links, int now, boolean isRepaired) {
+  public void compare(ServerComparison servers, int links, int now, boolean hadWrongClock) {
     if (!node.isUp()) {
       return;
     }
     List<String> faults = new ArrayList<>();
-    for (int link = 1; link <= links; link++) {
-      Judge answer = routes.query(link, now).orElse(new Judge(List.of()));
-      for (int prefix = link * Lease.PREFIXES_PER_LINK; Lease.linkOf(prefix) == link; prefix++) {
-        servers.findUndone(prefix, answer).ifPresent(faults::add);
-        if (isRepaired) {
-          servers.compare(prefix, answer).ifPresent(faults::add);
-        }
-      }
+    Judge answer = hadWrongClock ? routes.queryWithStoredVersions(links) : routes.query(links, now);
+    for (int prefix = Lease.PREFIXES_PER_LINK; Lease.linkOf(prefix) <= links; prefix++) {
+      servers.compare(prefix, answer).ifPresent(faults::add);
     }
-    if (isRepaired) {
-      node.warnings().stream()
-          .filter(it -> it.kind().label().equals("gap"))
-          .forEach(it -> faults.add(it.cause()));
-      try (StoreView view = node.view()) {
-        faults.addAll(StoreVerifier.verify(view).errors());
-      }
+    servers.checkReconciled().ifPresent(faults::add);
+    node.warnings().stream()
+        .filter(it -> it.kind().label().equals("gap"))
+        .forEach(it -> faults.add(it.cause()));
+    try (StoreView view = node.view()) {
+      faults.addAll(StoreVerifier.verify(view).errors());
     }
+    countUnrepaired(faults);
+  }
+
+  /** Checks that a server's restart after {@link #compare} has restored none of its old copies. */
+  public void checkOldCopies(ServerComparison servers, KeaModel restarted) {
+    List<String> faults = new ArrayList<>(servers.findRestored(restarted));
+    servers.checkReconciled().ifPresent(faults::add);
+    countUnrepaired(faults);
+  }
+
+  private void countUnrepaired(List<String> faults) {
     if (!faults.isEmpty()) {
       counter.countFault(Score.UNREPAIRED, String.join(". ", faults));
     }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /** Scores the routes that a router would get if it rebooted now. */
 final class RouteScorer {
@@ -37,7 +38,10 @@ final class RouteScorer {
    * @param isWarned whether a warning tells the operator that routes may be missing
    */
   boolean score(int link, boolean isWarned, int now) {
-    Judge judge = query(link, now).orElse(null);
+    Judge judge =
+        node.queryByLink(addressOf(link))
+            .map(answer -> new Judge(readRoutes(answer, now)))
+            .orElse(null);
     if (judge == null) {
       counter.count(Score.REFUSED, link, () -> "The node refuses the query for link " + link);
       return false;
@@ -73,21 +77,42 @@ final class RouteScorer {
     return isComplete;
   }
 
-  /** Returns the judge of a link's answer; empty if the node refuses the query. */
-  Optional<Judge> query(int link, int now) {
-    return node.queryByLink(Ipv6Address.parse(Lease.linkAddress(link)))
-        .map(answer -> new Judge(readRoutes(answer, now)));
+  /** Returns the judge of the answers for the links from 1 to {@code links}. */
+  Judge query(int links, int now) {
+    return new Judge(readRoutes(queryLinks(links), now));
   }
 
+  /** Like {@link #query}, but with the stored versions. An answer makes up for a wrong clock. */
+  Judge queryWithStoredVersions(int links) {
+    return new Judge(readRoutes(queryLinks(links), lease -> node.storedExpiry(lease.key()), 0));
+  }
+
+  private List<ClientData> queryLinks(int links) {
+    List<ClientData> clients = new ArrayList<>();
+    for (int link = 1; link <= links; link++) {
+      node.queryByLink(addressOf(link)).ifPresent(clients::addAll);
+    }
+    return clients;
+  }
+
+  private static Ipv6Address addressOf(int link) {
+    return Ipv6Address.parse(Lease.linkAddress(link));
+  }
+
+  // The node's clock is some seconds past the tick.
   private static List<Sighting> readRoutes(List<ClientData> answer, int now) {
+    return readRoutes(answer, lease -> now + lease.validLifetime(), SAMPLE_SECONDS / 2);
+  }
+
+  private static List<Sighting> readRoutes(
+      List<ClientData> answer, ToLongFunction<LeaseOption> expiryOf, int toleranceSeconds) {
     List<Sighting> routes = new ArrayList<>();
     for (ClientData data : answer) {
       String client = "" + Lease.numberOf(data.client().octets().toArray());
       for (LeaseOption lease : data.leases()) {
         String key = Promise.keyOf(Lease.prefixOf(lease.key().prefix().address()));
-        long expiry = now + lease.validLifetime(); // the node's clock is some seconds past the tick
-        routes.add(
-            new Sighting(key, client, "" + portOf(data), expiry, expiry + SAMPLE_SECONDS / 2));
+        long expiry = expiryOf.applyAsLong(lease);
+        routes.add(new Sighting(key, client, "" + portOf(data), expiry, expiry + toleranceSeconds));
       }
     }
     return routes;

@@ -39,8 +39,8 @@ public enum Score {
    */
   NOISE,
   /**
-   * The event {@code compare} has found an undone lease, a difference from Kea, an open gap or a
-   * damaged store.
+   * An HA day has an undone lease or a refused item. Or it ends with a difference from Kea, an
+   * unfinished reconciliation, an open gap or a damaged store.
    */
   UNREPAIRED,
 

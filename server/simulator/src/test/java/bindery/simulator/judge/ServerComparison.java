@@ -1,18 +1,20 @@
 package bindery.simulator.judge;
 
-import bindery.simulator.kea.HaUpdate;
+import bindery.simulator.cluster.Commit;
 import bindery.simulator.kea.KeaModel;
 import bindery.simulator.kea.Lease;
 import bindery.simulator.time.EventLoop;
-import bindery.simulator.world.Fault;
 import bindery.simulator.world.Judge;
 import bindery.simulator.world.Sighting;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Compares the answers with the leases that the Kea servers have, in the same versions. After a
@@ -21,50 +23,77 @@ import java.util.Optional;
  */
 public final class ServerComparison {
   private final List<KeaModel> servers;
-  private final boolean wereEverApart;
   private final List<Lease> rows = new ArrayList<>();
+  // The undisputed leases that routers got after the last commit.
+  private final Set<Lease> routed = new LinkedHashSet<>();
+  // The leases that a correction has ended while their client had a newer one.
+  private final Set<Lease> superseded = new HashSet<>();
+  // The deleted leases that a server still had at the comparison, and the cluster did not.
+  private final Map<KeaModel, List<Lease>> oldCopies = new HashMap<>();
+  private Judge lastAnswer = new Judge(List.of());
+  private boolean wereEverApart;
+  private boolean isReconciled;
 
-  // By prefix: the last update that was sent, and the undisputed lease that routers got last time.
-  private final Map<Integer, Lease> lastUpdates = new HashMap<>();
-  private final Map<Integer, Lease> routed = new HashMap<>();
-
-  /**
-   * Starts watching a server or a pair.
-   *
-   * @param wereEverApart whether one server of a pair serves alone at some time of the day
-   */
-  public ServerComparison(List<KeaModel> servers, boolean wereEverApart) {
+  /** Starts watching a server or a pair. */
+  public ServerComparison(List<KeaModel> servers) {
     this.servers = servers;
-    this.wereEverApart = wereEverApart;
     for (KeaModel kea : servers) {
       kea.onRow(rows::add);
-      kea.onRow(
-          row ->
-              routed.computeIfPresent(
-                  row.prefix(), (unused, old) -> row.cltt() < old.cltt() ? old : null));
-      kea.onUpdate(update -> lastUpdates.put(update.lease().prefix(), update.row()));
+      kea.onRow(row -> routed.removeIf(lease -> !isServed(lease)));
     }
   }
 
+  /** Notes that one server of a pair may serve alone. */
+  public void recordSeparation() {
+    wereEverApart = true;
+  }
+
+  /** Requires a complete reconciliation between now and the next comparison. */
+  public void expectReconciliation() {
+    isReconciled = false;
+  }
+
+  Optional<String> checkReconciled() {
+    return isReconciled ? Optional.empty() : Optional.of("No reconciliation has completed");
+  }
+
   /**
-   * Returns a lease that routers have lost since the last call, although no server has changed it.
-   * Kea's own updates are exempt: if it reorders two of one second, only a lookup can tell.
+   * Returns the faults of a log entry, given the answer just after it. Kea's own updates may undo a
+   * lease: if it reorders two of one second, only a lookup can tell.
    */
-  Optional<String> findUndone(int prefix, Judge answer) {
-    Lease before = routed.remove(prefix);
-    for (KeaModel kea : servers) {
-      Lease lease = kea.leases().get(prefix);
-      if (lease != null && kea.isRunning() && isCertain(lease) && !wasOvertaken(lease)) {
-        Optional<Fault> fault = answer.judgeRoute(toPromise(lease));
-        if (fault.isEmpty()) {
-          routed.put(prefix, lease);
-        }
-        return fault
-            .filter(unused -> lease.equals(before))
-            .map(it -> "A feeder has undone a lease: " + it);
+  List<String> checkCommit(Commit commit, Judge answer) {
+    List<String> faults = new ArrayList<>();
+    if (commit.hasRefusal()) {
+      faults.add("The node has refused items of a feeder");
+    }
+    for (Lease lease : routed) {
+      if (isServed(lease) && !commit.updates(lease.prefix())) {
+        answer
+            .judgeRoute(toPromise(lease))
+            .ifPresent(fault -> faults.add("A feeder has undone a lease: " + fault));
       }
     }
-    return Optional.empty();
+    routed.clear();
+    servers.stream()
+        .flatMap(kea -> kea.leases().values().stream())
+        .filter(lease -> isServed(lease) && shows(answer, lease))
+        .forEach(routed::add);
+    rows.stream()
+        .filter(row -> commit.corrects(row.prefix()) && shows(lastAnswer, row))
+        .filter(row -> lacks(answer, row))
+        .filter(row -> rows.stream().anyMatch(next -> succeeds(next, row) && shows(answer, next)))
+        .forEach(superseded::add);
+    isReconciled |= commit.completesReconciliation();
+    lastAnswer = answer;
+    return faults;
+  }
+
+  /** Returns a fault for each of a server's old copies whose prefix has a route again. */
+  List<String> findRestored(KeaModel kea) {
+    return oldCopies.getOrDefault(kea, List.of()).stream()
+        .filter(copy -> !lacks(lastAnswer, copy))
+        .map(copy -> "The restart has restored the replaced " + copy)
+        .toList();
   }
 
   /**
@@ -83,8 +112,16 @@ public final class ServerComparison {
     boolean mayBeAbsent =
         (certain.isEmpty() && held.size() < servers.size())
             || held.stream()
-                .allMatch(it -> wasDeleted(it) && rows.stream().anyMatch(row -> succeeds(row, it)));
+                .allMatch(
+                    it ->
+                        wasDeleted(it)
+                            && superseded.stream().anyMatch(ended -> isSameGrant(ended, it)));
     Optional<Sighting> route = answer.find(Promise.keyOf(prefix));
+    for (KeaModel kea : servers) {
+      held.stream()
+          .filter(it -> route.isEmpty() && kea.holds(it) && wasDeleted(it))
+          .forEach(oldCopies.computeIfAbsent(kea, unused -> new ArrayList<>())::add);
+    }
     return route
             .map(it -> allowed.stream().map(this::toPromise).anyMatch(it::shows))
             .orElse(mayBeAbsent)
@@ -102,9 +139,17 @@ public final class ServerComparison {
     return new Promise(lease, servers.get(0), lease.port(), true, time);
   }
 
-  private boolean wasOvertaken(Lease lease) {
-    Lease last = lastUpdates.getOrDefault(lease.prefix(), lease);
-    return !last.equals(lease) && last.cltt() >= lease.cltt();
+  private boolean shows(Judge answer, Lease lease) {
+    return answer.judgeRoute(toPromise(lease)).isEmpty();
+  }
+
+  private static boolean lacks(Judge answer, Lease lease) {
+    return answer.find(Promise.keyOf(lease.prefix())).isEmpty();
+  }
+
+  private boolean isServed(Lease lease) {
+    return isCertain(lease)
+        && servers.stream().anyMatch(kea -> kea.isRunning() && kea.holds(lease));
   }
 
   private boolean isCertain(Lease lease) {
@@ -131,7 +176,16 @@ public final class ServerComparison {
   }
 
   private boolean wasDeleted(Lease lease) {
-    return rows.contains(new HaUpdate(lease, /* isDeletion= */ true).row());
+    return rows.stream()
+        .anyMatch(
+            row -> row.state() == Lease.State.ASSIGNED && !isHeld(row) && isSameGrant(row, lease));
+  }
+
+  // A tombstone has no port, so it covers all grants of one second to its client.
+  private static boolean isSameGrant(Lease one, Lease other) {
+    return one.prefix() == other.prefix()
+        && one.client() == other.client()
+        && one.cltt() == other.cltt();
   }
 
   private static boolean hasSuccessor(KeaModel kea, Lease lease) {

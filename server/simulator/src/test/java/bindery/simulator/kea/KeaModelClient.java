@@ -19,13 +19,15 @@ import java.util.function.BooleanSupplier;
 
 /**
  * Answers the commands that {@code kea-ha} sends to the HA listener of a {@link KeaModel}. A call
- * takes no time, even if it fails.
+ * that fails takes no time.
  *
  * @param pair empty for a single server, whose mode is {@code passive-backup}
  * @param isReachable whether the server's host responds, and so refuses a connection to a stopped
  *     Kea
+ * @param transfer runs while a response with leases is on its way, and may block
  */
-public record KeaModelClient(KeaModel kea, Optional<KeaPair> pair, BooleanSupplier isReachable)
+public record KeaModelClient(
+    KeaModel kea, Optional<KeaPair> pair, BooleanSupplier isReachable, Runnable transfer)
     implements KeaClient {
   private KeaSettings.Ha relationship() {
     return kea.settings().ha().orElseThrow();
@@ -74,17 +76,24 @@ public record KeaModelClient(KeaModel kea, Optional<KeaPair> pair, BooleanSuppli
   public List<JsonNode> fetchPage(String from, int limit) throws ConnectException {
     connect();
     int after = from.equals(FIRST_PAGE) ? -1 : Lease.prefixOf(Ipv6Address.parse(from));
-    return kea.leases().tailMap(after, false).values().stream()
-        .limit(limit)
-        .<JsonNode>map(Lease::toPageJson)
-        .toList();
+    return respond(
+        kea.leases().tailMap(after, false).values().stream()
+            .limit(limit)
+            .<JsonNode>map(Lease::toPageJson)
+            .toList());
   }
 
   @Override
   public Optional<JsonNode> fetchLease(LeaseKey key) throws ConnectException {
     connect();
-    return Optional.ofNullable(kea.leases().get(Lease.prefixOf(key.prefix().address())))
-        .map(Lease::toPageJson);
+    return respond(
+        Optional.ofNullable(kea.leases().get(Lease.prefixOf(key.prefix().address())))
+            .map(Lease::toPageJson));
+  }
+
+  private <T> T respond(T response) {
+    transfer.run();
+    return response;
   }
 
   @Override
