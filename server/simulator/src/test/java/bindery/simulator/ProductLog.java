@@ -1,6 +1,5 @@
 package bindery.simulator;
 
-import bindery.logging.LogRateLimitFilter;
 import bindery.simulator.judge.Story;
 import bindery.simulator.time.Program;
 import ch.qos.logback.classic.Level;
@@ -8,7 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.AppenderBase;
-import ch.qos.logback.core.spi.FilterReply;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +20,8 @@ import org.slf4j.LoggerFactory;
  * global, so only one day can have such a story at a time.
  */
 final class ProductLog implements AutoCloseable {
+  private static final Duration REPEAT_INTERVAL = Duration.ofMinutes(10);
+
   // The story has the node's warnings already, and retries would flood it.
   private static final Pattern OMITTED =
       Pattern.compile("event=(source_warning|feed_tried_again|feed_waits|answer_).*");
@@ -47,22 +48,18 @@ final class ProductLog implements AutoCloseable {
   static ProductLog into(Story story) {
     Appender<ILoggingEvent> appender =
         new AppenderBase<>() {
-          // Each program has its own rate limit, as it would in its own process.
-          private final Map<String, LogRateLimitFilter> limits = new HashMap<>();
+          private final Map<String, Long> lastNanos = new HashMap<>();
 
-          private boolean isWithinLimit(String program, ILoggingEvent event) {
-            LogRateLimitFilter limit =
-                limits.computeIfAbsent(
-                    program, unused -> new LogRateLimitFilter(Program::currentNanoTime));
-            Logger source = (Logger) LoggerFactory.getLogger(event.getLoggerName());
-            return limit.decide(
-                    null,
-                    source,
-                    event.getLevel(),
-                    event.getMessage(),
-                    event.getArgumentArray(),
-                    null)
-                != FilterReply.DENY;
+          // A retry loop would fill the story. The product's own filter uses the real clock.
+          private boolean isNew(String program, ILoggingEvent event) {
+            String key = program + " " + event.getFormattedMessage();
+            long now = Program.currentNanoTime();
+            Long last = lastNanos.get(key);
+            if (last != null && Math.abs(now - last) < REPEAT_INTERVAL.toNanos()) {
+              return false;
+            }
+            lastNanos.put(key, now);
+            return true;
           }
 
           @Override
@@ -71,7 +68,7 @@ final class ProductLog implements AutoCloseable {
             boolean isWarning = event.getLevel().isGreaterOrEqual(Level.WARN);
             if (isWarning ? !OMITTED.matcher(line).matches() : ADDED.matcher(line).matches()) {
               Program.currentName()
-                  .filter(program -> isWithinLimit(program, event))
+                  .filter(program -> isNew(program, event))
                   .ifPresent(
                       program -> story.addReaction("Log of " + program + ": " + shorten(line)));
             }

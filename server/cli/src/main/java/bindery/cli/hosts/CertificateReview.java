@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** Finds the valid certificates that no program of a description uses, and tells the operator. */
+/** Finds the valid certificates that no program of a description uses, and reports them. */
 record CertificateReview(
     ClusterDescription description, CertificateKeeper certificates, ArchiveDirectory archives) {
 

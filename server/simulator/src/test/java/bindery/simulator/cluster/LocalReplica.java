@@ -1,6 +1,5 @@
 package bindery.simulator.cluster;
 
-import bindery.base.Member;
 import bindery.base.Scheduler;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
@@ -24,7 +23,6 @@ import java.util.function.Function;
 final class LocalReplica implements ReplicatedStore {
   static final String NAME = "n1";
 
-  private static final Member MEMBER = new Member(NAME, NAME + ":5471", /* isLearner= */ false);
   private static final long TERM = 1;
   private static final long IDLE_MILLIS_MAX = 5_000;
 
@@ -83,11 +81,26 @@ final class LocalReplica implements ReplicatedStore {
     return store.view();
   }
 
+  // The baseline needs the package of release 1.0.0, where the class Member is in another package.
+  @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
+  private static <T> T member() {
+    try {
+      return (T)
+          MemberStatus.class
+              .getRecordComponents()[0]
+              .getType()
+              .getConstructor(String.class, String.class, boolean.class)
+              .newInstance(NAME, NAME + ":5471", false);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("MemberStatus has changed", e);
+    }
+  }
+
   @Override
   public ReplicaStatus status() {
     long index = store.applied().index();
     MemberStatus self =
-        new MemberStatus(MEMBER, index, index, 0, OptionalLong.of(0), true, Optional.of(report));
+        new MemberStatus(member(), index, index, 0, OptionalLong.of(0), true, Optional.of(report));
     return new ReplicaStatus(
         ReplicaStatus.Role.LEADER,
         TERM,
