@@ -75,8 +75,6 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final ServerCallStreamObserver<FeedResponse> feeder;
   private final Consumer<FeedSession> onClose;
 
-  // Operators often cannot fix the relay, so the same warning comes with every renewal.
-
   @GuardedBy("this") private State state = State.NEW;
 
   @GuardedBy("this") private @Nullable SessionQueue queue;

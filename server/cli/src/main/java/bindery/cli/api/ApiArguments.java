@@ -85,7 +85,9 @@ public final class ApiArguments {
 
   /** Like {@link #servers}, but prints nothing. Only for calls that change no data. */
   public ServerList serversForReading() {
-    return serverList(servers);
+    return localNode()
+        .map(node -> limitConnection(node.connect(timeout)))
+        .orElseGet(() -> serverList(servers, security()));
   }
 
   /** Like {@link #servers}, but an expired or not yet valid certificate is only a warning. */
@@ -96,15 +98,18 @@ public final class ApiArguments {
 
   /** Returns a separate list for each server, in the order given. The caller closes them. */
   public List<ServerList> individualServers() {
-    return addresses().stream().map(address -> serverList(List.of(address))).toList();
+    if (localNode().isPresent()) {
+      return List.of(serversForReading());
+    }
+    ApiSecurity security = security();
+    return servers.stream().map(address -> serverList(List.of(address), security)).toList();
   }
 
-  private ServerList serverList(List<HostPort> addresses) {
-    Optional<LocalNode> node = localNode();
-    if (node.isPresent()) {
-      return limitConnection(node.get().connect(timeout));
-    }
-    ApiSecurity security = tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
+  private @Nullable ApiSecurity security() {
+    return tls.load().map(ApiSecurity::verifyingHostNames).orElse(null);
+  }
+
+  private ServerList serverList(List<HostPort> addresses, @Nullable ApiSecurity security) {
     ServerList list =
         new ServerList(addresses, security, new WrongPortDiagnoser(security != null), timeout);
     return addresses.size() == 1 ? limitConnection(list) : list;

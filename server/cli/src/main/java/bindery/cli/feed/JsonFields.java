@@ -48,7 +48,7 @@ final class JsonFields {
 
   <T> Optional<T> find(String key, Function<String, T> parse) {
     JsonNode node = object.get(key);
-    if (node == null || node.isNull()) {
+    if (!has(key)) {
       return Optional.empty();
     }
     if (!node.isTextual()) {
@@ -68,7 +68,7 @@ final class JsonFields {
 
   OptionalLong findNumber(String key, long min, long max) {
     JsonNode node = object.get(key);
-    if (node == null || node.isNull()) {
+    if (!has(key)) {
       return OptionalLong.empty();
     }
     // Many languages write a whole number as 3600.0.
@@ -90,7 +90,7 @@ final class JsonFields {
   /** Returns the elements of an array, or none if the key is missing. */
   Iterable<JsonNode> list(String key) {
     JsonNode node = object.get(key);
-    if (node == null || node.isNull()) {
+    if (!has(key)) {
       return List.of();
     }
     if (!node.isArray()) {

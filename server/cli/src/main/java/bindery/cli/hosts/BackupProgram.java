@@ -21,6 +21,7 @@ record BackupProgram(String host, String certificateName, Path file, Environment
     implements Program {
   static final String DIRECTORY = "BACKUP_DIRECTORY";
 
+  private static final String UNIT = "bindery-backup";
   private static final Path LINK = Path.of("/etc/bindery/backup.env");
   private static final Path STATE_DIRECTORY = Path.of("/var/lib/bindery-backup");
 
@@ -57,10 +58,7 @@ record BackupProgram(String host, String certificateName, Path file, Environment
   public Map<Path, String> configuration() {
     Map<Path, String> files = new HashMap<>(Map.of(file, environment.format("")));
     ownDirectory()
-        .ifPresent(
-            path ->
-                files.putAll(
-                    UnitDropIn.directory("bindery-backup.service", certificateName, path)));
+        .ifPresent(path -> files.putAll(UnitDropIn.directory(UNIT, certificateName, path)));
     return files;
   }
 
@@ -77,7 +75,7 @@ record BackupProgram(String host, String certificateName, Path file, Environment
   @Override
   public List<String> changeSteps(Map<Path, String> previous) {
     return previous.containsKey(file)
-        ? List.of("Test the backup: " + UnitDropIn.restartCommand("bindery-backup"))
+        ? List.of("Test the backup: " + UnitDropIn.restartCommand(UNIT))
         : firstSteps(false);
   }
 }

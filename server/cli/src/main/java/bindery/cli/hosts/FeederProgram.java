@@ -166,7 +166,7 @@ record FeederProgram(
   public Map<Path, String> configuration() {
     Map<Path, String> files = new HashMap<>(Map.of(file(), serviceLine() + environment.format("")));
     if (!user.isEmpty()) {
-      files.putAll(UnitDropIn.user(service() + ".service", user));
+      files.putAll(UnitDropIn.user(service(), user));
     }
     return files;
   }

@@ -72,7 +72,7 @@ final class HostArchive {
     entries.put(path, new Entry(pem.text(), access, pem.issued()));
   }
 
-  // A node, Ansible and rsync find a changed file by its time and size. So the time depends on the
+  // Ansible and rsync find a changed file by its time and size. So the time depends on the
   // text: it is one of the seconds in the twelve days before the CA was created.
   void addConfiguration(Program program) throws IOException {
     Instant created = certificates.caCertificate().issued();

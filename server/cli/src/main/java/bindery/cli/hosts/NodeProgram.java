@@ -40,7 +40,7 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
     implements Program {
   private static final Path FILE = Path.of("/etc/bindery/bindery.yaml");
   private static final Path DATA = Path.of("/var/lib/bindery");
-  private static final String UNIT = "bindery.service";
+  private static final String UNIT = "bindery";
   private static final List<Setting<Path>> PATHS =
       List.of(
           NodeSettings.DATA, TlsSettings.CA, TlsSettings.CERT, TlsSettings.KEY, TlsSettings.CRL);

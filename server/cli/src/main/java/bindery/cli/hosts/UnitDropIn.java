@@ -3,7 +3,7 @@ package bindery.cli.hosts;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** Writes drop-in files for the packaged systemd units. */
+/** Writes drop-in files for the packaged services, which are named without {@code .service}. */
 final class UnitDropIn {
   private UnitDropIn() {}
 
@@ -23,12 +23,12 @@ final class UnitDropIn {
 
   private static Map<Path, String> of(String unit, String name, String text) {
     return Map.of(
-        Path.of("/etc/systemd/system", unit + ".d", "hosts-" + name + ".conf"),
+        Path.of("/etc/systemd/system", unit + ".service.d", "hosts-" + name + ".conf"),
         Program.HEADER + text);
   }
 
   /** Returns the command that restarts a service with its current drop-in files. */
   static String restartCommand(String unit) {
-    return "systemctl daemon-reload && systemctl restart " + unit.replaceFirst("\\.service$", "");
+    return "systemctl daemon-reload && systemctl restart " + unit;
   }
 }
