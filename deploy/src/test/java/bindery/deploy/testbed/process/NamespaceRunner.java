@@ -86,7 +86,8 @@ public final class NamespaceRunner {
     try {
       hasExited = process.waitFor(timeout.toSeconds() + OUTPUT_SECONDS_MAX, TimeUnit.SECONDS);
     } finally {
-      process.destroyForcibly();
+      // Process.destroyForcibly() would also close the output, which may have unread lines.
+      process.toHandle().destroyForcibly();
     }
     String excerpt = output.get(OUTPUT_SECONDS_MAX, TimeUnit.SECONDS);
     assertThat(hasExited).as("timed out: %s%n%s", text, excerpt).isTrue();

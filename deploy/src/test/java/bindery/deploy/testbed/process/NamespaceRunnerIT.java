@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 final class NamespaceRunnerIT {
   /** Fails in its second step, in the way that the argument names. */
   static final class FailingRun {
+    private static final int PIPE_BYTES = 65_536;
+
     private FailingRun() {}
 
     public static void main(String[] arguments) throws InterruptedException {
@@ -19,6 +21,11 @@ final class NamespaceRunnerIT {
     private static void checkSecondStep(String failure) throws InterruptedException {
       switch (failure) {
         case "assertion" -> throw new AssertionError("wrong\nanswer");
+        case "verbose" -> {
+          System.out.print("\n".repeat(PIPE_BYTES));
+          System.out.println("last line");
+          Runtime.getRuntime().halt(1);
+        }
         case "violation" -> {
           new FaultRunReport().violation("stale answer");
           System.exit(1);
@@ -34,6 +41,12 @@ final class NamespaceRunnerIT {
   void failedAssertion_namesStepInFirstLine() {
     assertThatThrownBy(() -> NamespaceRunner.run(FailingRun.class, 5, "assertion"))
         .hasMessageFindingMatch("^\\[FailingRun: FAILED in step " + STEP + ": \\S+ wrong answer\n");
+  }
+
+  @Test
+  void exitWithAFullPipe_reportsTheLastLine() {
+    assertThatThrownBy(() -> NamespaceRunner.run(FailingRun.class, 5, "verbose"))
+        .hasMessageContaining("last line");
   }
 
   @Test
