@@ -124,6 +124,7 @@ final class OperateDocIT {
                 "swap",
                 "package",
                 "relay",
+                "downgrade",
                 "upgrade");
         if (block.target().equals("rehearsal")) {
           block.assertOutput(run(program, block.commands()));
