@@ -31,7 +31,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.google.protobuf.TextFormat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +51,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -147,6 +147,7 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("converted")
+  @Tag("slow")
   void stoppedNode_isConvertedAndFinalized_andEqualsTheReference(Released released)
       throws Exception {
     released.unpack("stopped.tar.gz", directory);
@@ -192,6 +193,7 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("converted")
+  @Tag("slow")
   void tailer_afterAConvertedTail_runsOneCompleteResync(Released released) throws Exception {
     unpackKilledNode(released);
 
@@ -280,11 +282,11 @@ final class ReleasedDataTest {
   private static void assertEqualContent(NodeContent actual, NodeContent reference) {
     SoftAssertions.assertSoftly(
         softly -> {
-          assertEqualLines(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
-          assertEqualLines(
+          assertSameItems(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
+          assertSameItems(
               softly,
-              historyLines(actual, address -> true, UnaryOperator.identity()),
-              historyLines(reference, address -> true, UnaryOperator.identity()));
+              histories(actual, address -> true, UnaryOperator.identity()),
+              histories(reference, address -> true, UnaryOperator.identity()));
         });
   }
 
@@ -303,37 +305,37 @@ final class ReleasedDataTest {
         history -> HistoryComparison.withIntervalsUntil(history, lastWholeSecond);
     SoftAssertions.assertSoftly(
         softly -> {
-          assertEqualLines(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
-          assertEqualLines(
+          assertSameItems(softly, actual.linesWithoutHistory(), reference.linesWithoutHistory());
+          assertSameItems(
               softly,
-              historyLines(actual, isInBackup, upToBackup),
-              historyLines(reference, isInBackup, upToBackup));
+              histories(actual, isInBackup, upToBackup),
+              histories(reference, isInBackup, upToBackup));
           softly
               .assertThat(findContradictions(actual, reference).stream().limit(DIFFERENCES_SHOWN))
               .isEmpty();
         });
   }
 
-  // A failure shows only the first lines that differ, and not hundreds of equal ones.
-  private static void assertEqualLines(
-      SoftAssertions softly, List<String> actual, List<String> reference) {
+  // A failure shows only the first items that differ, and not hundreds of equal ones.
+  private static <T> void assertSameItems(
+      SoftAssertions softly, List<T> actual, List<T> reference) {
     softly.assertThat(without(actual, reference)).as("not in the reference").isEmpty();
     softly.assertThat(without(reference, actual)).as("only in the reference").isEmpty();
-    softly.assertThat(actual.size()).as("the number of lines").isEqualTo(reference.size());
+    softly.assertThat(actual.size()).as("the number of items").isEqualTo(reference.size());
   }
 
-  private static List<String> without(List<String> lines, List<String> removed) {
-    return lines.stream()
+  private static <T> List<T> without(List<T> items, List<T> removed) {
+    return items.stream()
         .filter(Predicate.not(Set.copyOf(removed)::contains))
         .limit(DIFFERENCES_SHOWN)
         .toList();
   }
 
-  private static List<String> historyLines(
+  private static List<LeaseHistoryResponse> histories(
       NodeContent content, Predicate<String> addresses, UnaryOperator<LeaseHistoryResponse> part) {
     return content.histories().stream()
         .filter(history -> addresses.test(history.getAddress()))
-        .map(history -> TextFormat.shortDebugString(part.apply(history)))
+        .map(part)
         .toList();
   }
 

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Reads the content of a node without TLS, and omits what depends on the time of the call. It uses
@@ -40,6 +41,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class NodeContentReader implements AutoCloseable {
   private static final int CLOCK_SAMPLES = 3;
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   // Before every recorded lease. The default start would omit the periods of levels 4 and 5.
   private static final String HISTORY_START = "2025-01-01T00:00:00Z";
@@ -116,6 +118,7 @@ public final class NodeContentReader implements AutoCloseable {
           .allMatch(job -> job.getKind() == JobStatus.Kind.SWEEP_HELD)) {
         return status;
       }
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS); // a release's libraries do not include Awaitility
     }
   }
 

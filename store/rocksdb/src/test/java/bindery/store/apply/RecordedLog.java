@@ -42,11 +42,17 @@ record RecordedLog(
     void visit(RecordedLog log) throws IOException;
   }
 
-  /** Passes the first logs of a recording to the visitor. Fails if it has fewer. */
-  static void forEach(String recording, int count, Visitor visitor) throws IOException {
+  /**
+   * Passes the logs with the seeds {@code from} (inclusive) to {@code to} (exclusive) to the
+   * visitor. Fails if the recording has fewer.
+   */
+  static void forEach(String recording, int from, int to, Visitor visitor) throws IOException {
     MessageColumns.Reader columns = MessageColumns.Reader.of(recording);
-    for (int seed = 0; seed < count; seed++) {
-      visitor.visit(read(seed, columns));
+    for (int seed = 0; seed < to; seed++) {
+      RecordedLog log = read(seed, columns);
+      if (seed >= from) {
+        visitor.visit(log);
+      }
     }
   }
 
