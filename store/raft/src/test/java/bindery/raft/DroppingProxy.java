@@ -143,12 +143,21 @@ public final class DroppingProxy implements AutoCloseable {
     }
   }
 
+  /** Closes the current connections, and accepts new ones. */
+  void closeConnections() {
+    try {
+      for (Socket socket : sockets) {
+        socket.close();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   @Override
   public void close() throws IOException {
     listener.close();
-    for (Socket socket : sockets) {
-      socket.close();
-    }
+    closeConnections();
     threads.shutdownNow();
   }
 }

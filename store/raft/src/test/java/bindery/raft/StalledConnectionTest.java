@@ -3,16 +3,21 @@ package bindery.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.raft.ratis.RatisServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests networks in which heartbeats pass, but votes or log entries do not. */
+/** Tests networks in which heartbeats pass, but votes, log entries or their replies do not. */
 final class StalledConnectionTest {
   private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+  // Ratis runs this hook after a follower has appended a request's entries, and before it replies.
+  private static final String BEFORE_REPLY = "RaftServerImpl.appendEntries.logComplete";
 
   @Test
   @Tag("slow")
@@ -55,6 +60,40 @@ final class StalledConnectionTest {
           .untilAsserted(() -> assertThat(follower.status().leader()).isNotIn(leader, ""));
       assertThat(TestCluster.propose(follower, TestCluster.link("a")).getRevision()).isPositive();
       assertThat(cluster.failures()).isEmpty();
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void newLeader_onlyFollowersFirstReplyIsLost_becomesReady(@TempDir Path directory)
+      throws Exception {
+    try (ProxiedCluster network = new ProxiedCluster(directory)) {
+      TestCluster cluster = network.start(ELECTION_TIMEOUT);
+      cluster.makeLeader("n1");
+      cluster.awaitApplied(
+          TestCluster.propose(cluster.get("n1"), TestCluster.barrier()).getRevision());
+      cluster.stop("n3");
+      RatisServer follower = cluster.get("n1").parts().ratis;
+      long oldTerm = follower.term();
+      AtomicBoolean isLost = new AtomicBoolean();
+      CodeInjectionForTesting.put(
+          BEFORE_REPLY,
+          (node, unusedPeer, unusedArguments) -> {
+            if (node.toString().equals("n1")
+                && follower.log().getLastEntryTermIndex().getTerm() > oldTerm
+                && !isLost.getAndSet(true)) {
+              network.proxy("n1").closeConnections();
+            }
+            return true;
+          });
+
+      cluster.makeLeader("n2");
+
+      await().atMost(TestCluster.TIMEOUT).untilTrue(isLost);
+      assertThat(TestCluster.propose(cluster.get("n2"), TestCluster.link("a")).getRevision())
+          .isPositive();
+    } finally {
+      CodeInjectionForTesting.remove(BEFORE_REPLY);
     }
   }
 }

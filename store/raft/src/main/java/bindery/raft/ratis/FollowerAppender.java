@@ -133,6 +133,7 @@ final class FollowerAppender extends GrpcLogAppender {
     if (current == null) {
       return super.newAppendEntriesRequest(callId, true); // opens the streams
     }
+    resendFirstEntryIfReplyIsLost();
     if (!window.hasRoom()) {
       return heartbeatIfDue(callId);
     }
@@ -148,6 +149,19 @@ final class FollowerAppender extends GrpcLogAppender {
     }
     AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeatOnly);
     return request == null ? null : limitSize(request);
+  }
+
+  // Ratis does not resend an entry whose reply was lost, because the reply to the next one covers
+  // it. But a new leader appends nothing until the first entry of its term is committed. No other
+  // entry is resent, because a follower acknowledges a duplicate without waiting for its disk.
+  private void resendFirstEntryIfReplyIsLost() {
+    if (!window.isEmpty() || getServer().getInfo().isLeaderReady()) {
+      return;
+    }
+    long last = getRaftLog().getNextIndex() - 1;
+    if (getFollower().getMatchIndex() < last && getRaftLog().getLastCommittedIndex() < last) {
+      getFollower().computeNextIndex(next -> Math.min(next, last));
+    }
   }
 
   private @Nullable AppendEntriesRequestProto heartbeatIfDue(long callId)
