@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code bindery hosts}. The system's tar and shell read what it writes. */
 final class HostsCommandTest {
@@ -380,10 +381,14 @@ final class HostsCommandTest {
         .isEqualTo(Files.readString(caFile("ca.crl")));
   }
 
-  @Test
-  void revokedName_renewedByTheOperator_getsItsNewKey() throws IOException {
+  @ParameterizedTest
+  @ValueSource(strings = {"none", "kea1.crt", "kea1.crt kea1.key"})
+  void revokedName_renewedByTheOperator_getsItsNewKey(String deleted) throws IOException {
     succeed(DESCRIPTION);
     cert("revoke kea1");
+    for (String file : deleted.split(" ", -1)) {
+      Files.deleteIfExists(caFile(file));
+    }
     assertThat(hosts(DESCRIPTION).exit()).isEqualTo(1);
     cert("renew kea1");
 
