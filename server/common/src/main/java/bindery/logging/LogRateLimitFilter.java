@@ -64,6 +64,7 @@ public final class LogRateLimitFilter extends TurboFilter {
           entry("lease_file_missing", Limit.of(1, ofMinutes(10))),
           entry("leasequery_waiting", Limit.of(1, ofHours(1))),
           entry("local_user_refused", Limit.of(1, ofMinutes(1), 0)), // for each user and port
+          entry("lookup_refused", STATEMENT_LIMIT),
           entry("position_not_saved", Limit.of(1, ofMinutes(10))),
           entry("probes_failed", Limit.of(1, ofMinutes(10))),
           entry("resync_incomplete", Limit.of(1, ofMinutes(10))),

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LookupAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
+  private static final Logger RATE_LIMITED_LOG = LoggerFactory.getLogger(LookupAudit.class);
 
   private LookupAudit() {}
 
@@ -56,9 +57,13 @@ public final class LookupAudit {
     }
   }
 
-  /** Logs a forbidden request. Anyone can send those, so a full log queue drops them first. */
+  /**
+   * Logs a forbidden request. Without a certificate, that is no audit line: any host could repeat
+   * it until the journal has discarded the real ones.
+   */
   public static void refused(LookupCaller caller, String path, String query) {
-    LOG.info(
+    Logger log = caller.principal().isEmpty() ? RATE_LIMITED_LOG : LOG;
+    log.info(
         ProcessLog.QUERY,
         "event=lookup_refused {} path={} query={}",
         who(caller),
