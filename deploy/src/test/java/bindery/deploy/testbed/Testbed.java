@@ -23,6 +23,9 @@ import java.util.stream.Stream;
  * and PID namespaces. It stops them all at the end, and prints the end of each log if the scenario
  * fails. Needs root.
  *
+ * <p>If Kea's {@code lease_query} hook crashes, the scenario starts once more, in a subdirectory.
+ * So it needs no code for that crash.
+ *
  * <p>Methods named {@code add} only prepare a part, so that the scenario can configure it first.
  * Only the scenario's thread may add parts. The property {@code testbed.launcher} selects the
  * {@code bin/bindery} of another installation.
@@ -77,8 +80,9 @@ public final class Testbed {
       System.err.println(testbed.logTails());
       throw e;
     } finally {
-      testbed.processes.forEach(RestartableProcess::close);
+      // Kea is first, because the end of a requestor could crash it, which would hide a failure.
       testbed.keaServers.forEach(KeaServer::close);
+      testbed.processes.forEach(RestartableProcess::close);
       testbed.clusters.forEach(Cluster::close);
     }
   }
@@ -134,6 +138,7 @@ public final class Testbed {
       addLocalAddress();
     }
     KeaServer kea = new KeaServer(config, directory.resolve("kea" + config.host()));
+    kea.onHookCrash(() -> ScenarioLauncher.abortAfterKeaCrash(directory, kea.process().logTail()));
     keaServers.add(kea);
     return kea;
   }

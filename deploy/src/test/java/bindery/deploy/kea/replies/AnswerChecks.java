@@ -298,18 +298,11 @@ final class AnswerChecks {
     assertSameStable(found, expected, "routes: " + result.err());
   }
 
-  // The lease_query hook of Kea 3.0.4 can crash under many short connections.
+  // Sends each query only once, because many short connections can crash Kea 3.0.4.
   private Map<String, Holder> queryKea(byte[] query) throws IOException {
     Map<String, Holder> answer = keaAnswers.get(HEX.formatHex(query));
     if (answer == null) {
-      try {
-        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
-      } catch (IOException e) {
-        System.out.println("restarting Kea, whose own leasequery failed: " + e);
-        testbed.kea().process().kill();
-        testbed.kea().start();
-        answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
-      }
+      answer = query(SubscriberNetwork.KEA_LEASEQUERY, query);
       keaAnswers.put(HEX.formatHex(query), answer);
     }
     return answer;

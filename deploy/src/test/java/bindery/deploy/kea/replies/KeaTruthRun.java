@@ -75,7 +75,6 @@ final class KeaTruthRun {
 
   private void play(int group, long seed) throws Exception {
     long start = awaitCoverage();
-    int keaStarts = testbed.kea().process().startCount();
     SubscriberPopulation population = new SubscriberPopulation(group, seed, records, lines);
     act(population, 2);
     var unused = awaitRightLinks();
@@ -83,10 +82,8 @@ final class KeaTruthRun {
     long end = System.currentTimeMillis() / 1_000;
     judge(population, seed, "live updates");
     HistoryChecks history = judgeHistory(seed, start, end);
-    if (testbed.kea().process().startCount() == keaStarts) {
-      // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
-      assertThat(history.unknown().keySet()).isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
-    }
+    // If the machine stalls a feeder for a second, the time of an end is rightly unknown.
+    assertThat(history.unknown().keySet()).isSubsetOf(UnknownInterval.Reason.END_UNKNOWN);
 
     await("a lease file cleanup").atMost(TIMEOUT).until(() -> testbed.kea().cleanupCount() > 0);
 

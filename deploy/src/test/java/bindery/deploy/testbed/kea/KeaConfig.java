@@ -171,6 +171,11 @@ public final class KeaConfig {
     return this;
   }
 
+  boolean hasLeasequeryHook() {
+    return dhcp6.findValuesAsText("library").stream()
+        .anyMatch(library -> library.endsWith("/libdhcp_lease_query.so"));
+  }
+
   /** Returns the address on which the {@link #leasequeryHook} listens. */
   public String leasequeryHost() {
     return host == 0 ? "::1" : address();

@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Runs a real {@code kea-dhcp6} of any {@link KeaVersion}, and sends commands to its control
@@ -31,6 +32,7 @@ import java.util.Map;
 public final class KeaServer implements AutoCloseable {
   private static final String CONFIG_NAME = "kea-dhcp6.conf";
 
+  private static final int SIGSEGV_EXIT_CODE = 139;
   private static final ObjectMapper MAPPER = new ObjectMapper();
   private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
   private static final Map<String, String> ENVIRONMENT =
@@ -51,6 +53,8 @@ public final class KeaServer implements AutoCloseable {
   private final List<Runnable> loadListeners = new ArrayList<>();
   private KeaConfig config;
   private volatile int logLengthAtLaunch;
+  private volatile Runnable hookCrashListener = () -> {};
+  private volatile CompletableFuture<?> crashCheck = CompletableFuture.completedFuture(null);
 
   /**
    * Prepares a server without starting it. The caller must have its own mount namespace.
@@ -156,6 +160,14 @@ public final class KeaServer implements AutoCloseable {
     loadListeners.add(action);
   }
 
+  /**
+   * Runs an action in another thread if Kea has the {@code lease_query} hook, and dies of SIGSEGV.
+   * That is a known bug of Kea 3.0.4. {@link #close} waits for the action.
+   */
+  public void onHookCrash(Runnable action) {
+    hookCrashListener = action;
+  }
+
   /** Gives Kea its own wall clock, from the next start. */
   public SimulatedTime.HostClock useClock(SimulatedTime time) throws IOException {
     Files.copy(
@@ -237,6 +249,15 @@ public final class KeaServer implements AutoCloseable {
   private void launch() {
     logLengthAtLaunch = process.log().length();
     process.start();
+    if (config.hasLeasequeryHook()) {
+      crashCheck = process.exitCode().thenAcceptAsync(this::checkExitCode);
+    }
+  }
+
+  private void checkExitCode(int code) {
+    if (code == SIGSEGV_EXIT_CODE) {
+      hookCrashListener.run();
+    }
   }
 
   /** Sends a command to the control socket and returns the JSON response. */
@@ -293,5 +314,6 @@ public final class KeaServer implements AutoCloseable {
   @Override
   public void close() {
     process.close();
+    crashCheck.join();
   }
 }

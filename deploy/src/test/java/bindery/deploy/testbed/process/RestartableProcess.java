@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
@@ -39,7 +40,6 @@ public final class RestartableProcess implements AutoCloseable {
   private final Path log;
   private List<String> command;
   private volatile @Nullable Process process;
-  private int startCount;
 
   /**
    * Creates the process without starting it.
@@ -103,7 +103,6 @@ public final class RestartableProcess implements AutoCloseable {
     try {
       Files.createDirectories(log.toAbsolutePath().getParent());
       process = builder.start();
-      startCount++;
     } catch (IOException e) {
       throw new UncheckedIOException(name, e);
     }
@@ -126,10 +125,6 @@ public final class RestartableProcess implements AutoCloseable {
     if (!isAlive()) {
       throw new IllegalStateException(name + " has exited" + logTail());
     }
-  }
-
-  public int startCount() {
-    return startCount;
   }
 
   /** Sends SIGHUP to the running process, as {@code systemctl reload} does. */
@@ -179,6 +174,11 @@ public final class RestartableProcess implements AutoCloseable {
       throw new IllegalStateException(name + " did not exit within " + timeout + logTail());
     }
     return started().exitValue();
+  }
+
+  /** Returns the future exit code of the last start. A signal gives 128 plus its number. */
+  public CompletableFuture<Integer> exitCode() {
+    return started().onExit().thenApply(Process::exitValue);
   }
 
   /** Waits for the process to exit, and returns whether it did. */
