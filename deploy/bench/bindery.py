@@ -1,8 +1,9 @@
-"""Starts, controls and measures a three-node cluster of the packaged program on this machine."""
+"""Starts, controls and measures a cluster of the packaged program on this machine."""
 import glob
 import json
 import os
 import platform
+import re
 import signal
 import socket
 import statistics
@@ -21,6 +22,8 @@ COMMAND_SECONDS_MAX = 1800
 READY_SECONDS_MAX = 900
 # Fed before anything is measured: 400,000 leases.
 WARM_CLIENTS = 200_000
+# IPv6, and TCP with timestamps.
+HEADER_BYTES = 72
 # The loads stand for routers and feeders on other hosts, whose users a node does not check.
 ADMIT_ALL_USERS = {"BINDERY_INSECURE": "true"}
 
@@ -73,7 +76,8 @@ def start_until(command, log, holds, environment=None):
 class Cluster:
     """A `bindery dev` under a folder, of the program that was built unless another is named."""
 
-    def __init__(self, folder, program=None, base_port=BASE_PORT):
+    def __init__(self, folder, program=None, base_port=BASE_PORT, size=len(NODES)):
+        self.nodes = NODES[:size]
         self.folder = folder
         self.base_port = base_port
         self.program = program or install(os.path.join(folder, "bindery"))
@@ -83,10 +87,10 @@ class Cluster:
         # The nodes that were started again, the latest of each.
         self.again = {}
         self.dev = subprocess.Popen(
-            [self.program, "dev", "--nodes", "3", "--dir", self.home, "--base-port", str(base_port)],
+            [self.program, "dev", "--nodes", str(size), "--dir", self.home, "--base-port", str(base_port)],
             stdout=self.log, stderr=self.log, env={**os.environ, **ADMIT_ALL_USERS})
         try:
-            for node in NODES:
+            for node in self.nodes:
                 self.await_serving(node)
         except BaseException:
             self.stop()
@@ -96,18 +100,15 @@ class Cluster:
         return port(node, role, self.base_port)
 
     def await_serving(self, node):
-        for _ in range(120):
-            if subprocess.run([self.program, "status", "--server", f"127.0.0.1:{self.port(node, 2)}"],
-                              capture_output=True).returncode == 0:
-                return
-            time.sleep(1)
-        sys.exit(f"Error: n{node} does not serve; its log: {self.log_of(node)}")
+        await_condition(lambda: self.dev.poll() is not None or is_ready(self.port(node, 4)), f"n{node}; its log: {self.log_of(node)}")
+        if self.dev.poll() is not None:
+            sys.exit(f"Error: bindery dev exited with {self.dev.returncode}; its log: {self.log.name}")
 
     def settle(self):
         """Waits until no node flushes or compacts what it was fed, so that queries are measured in an idle cluster; at most 3 minutes."""
         quiet = 0
         for _ in range(180):
-            busy = sum(self.metrics(node, "bindery_store_compactions_running", "bindery_store_compaction_pending_bytes") for node in NODES)
+            busy = sum(self.metrics(node, "bindery_store_compactions_running", "bindery_store_compaction_pending_bytes") for node in self.nodes)
             quiet = 0 if busy else quiet + 1
             if quiet == 5:
                 return
@@ -115,12 +116,12 @@ class Cluster:
 
     def servers(self):
         """Returns the arguments that give a command the API addresses of all nodes."""
-        return [argument for node in NODES for argument in ("--server", f"127.0.0.1:{self.port(node, 2)}")]
+        return [argument for node in self.nodes for argument in ("--server", f"127.0.0.1:{self.port(node, 2)}")]
 
     def flush(self):
         """Makes each node flush its memtables. No command does this, so it needs python3-grpcio."""
         import grpc
-        for node in NODES:
+        for node in self.nodes:
             with grpc.insecure_channel(f"127.0.0.1:{self.port(node, 2)}") as channel:
                 channel.unary_unary("/bindery.v1.Admin/Flush")(b"", timeout=COMMAND_SECONDS_MAX)
 
@@ -158,7 +159,13 @@ class Cluster:
 
     def cpu_seconds(self):
         """User and system time of all nodes."""
-        return nodes.processor_seconds(map(self.pid, NODES))
+        return nodes.processor_seconds(map(self.pid, self.nodes))
+
+    def raft_bytes(self, node):
+        """Returns the bytes that a node's Raft port has received on its open connections, with the headers of IPv6 packets."""
+        sockets = subprocess.check_output(["ss", "-tinH", f"sport = :{self.port(node, 3)}"], text=True, timeout=60)
+        payload, packets = (sum(map(int, re.findall(rf"\b{name}:(\d+)", sockets))) for name in ("bytes_received", "segs_in"))
+        return payload + HEADER_BYTES * packets
 
     def resident_mib(self, node):
         with open(f"/proc/{self.pid(node)}/status") as file:
@@ -240,12 +247,15 @@ def answered(to_port):
 
 
 def leader(cluster):
-    for node in NODES:
-        done = subprocess.run([cluster.program, "status", "-o", "json", "--server", f"127.0.0.1:{cluster.port(node, 2)}"],
-                              capture_output=True, text=True)
-        if done.stdout and json.loads(done.stdout.splitlines()[0]).get("role") == "leader":
+    """Reads the nodes' metrics, which need no certificate."""
+    for node in cluster.nodes:
+        if cluster.metrics(node, "bindery_raft_is_leader"):
             return node
-    sys.exit("Error: no node leads")
+    sys.exit("Error: no node is the leader (expected one); run the benchmark again")
+
+
+def follower(cluster):
+    return leader(cluster) % len(NODES) + 1
 
 
 class Feeding:

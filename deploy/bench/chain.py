@@ -29,6 +29,7 @@ THREADS = 4
 FEEDER_PORT = 16_560
 FLOOD_CLIENTS, FLOOD_IN_FLIGHT = 40_000, 64
 WAITING_CLIENTS = 10_000
+VARIABLES_SECONDS = 10
 # More than the feeder can queue.
 OVERFLOW_CLIENTS = 70_000
 LONG_STORM_SECONDS, WAIT_SECONDS_MAX = 180, 900
@@ -48,14 +49,16 @@ def seconds_until(holds, what):
     return round(time.monotonic() - begun, 1)
 
 
-def guide_threading(program):
-    """Returns the HA hook's `multi-threading` block from the guide of the program's own package."""
+def guide_setting(program, name, key):
+    """Returns the value of a setting of Kea from the guide of the program's own package. It must contain `key`."""
     path = os.path.join(os.path.dirname(program), "..", "docs", "kea.md")
     with open(path) as guide:
-        block = re.search(r'"multi-threading": (\{[^}]*"http-dedicated-listener"[^}]*\})', guide.read())
-    if not block:
-        sys.exit(f"Error: {path} has no multi-threading block with http-dedicated-listener (expected the guide of a package)")
-    return json.loads(block[1])
+        text = guide.read()
+    for match in re.finditer(f'"{name}": ', text):
+        value, end = json.JSONDecoder().raw_decode(text, match.end())
+        if f'"{key}"' in text[match.end():end]:
+            return value
+    sys.exit(f"Error: {path} has no {name} with {key} (expected the guide of a package)")
 
 
 def peer(name, port, role):
@@ -63,7 +66,7 @@ def peer(name, port, role):
 
 
 class Site:
-    """One Kea server or a pair, set up as docs/kea.md says, and optionally Bindery. Stops everything with the `with` block."""
+    """One Kea server or a pair, with the HA settings of docs/kea.md, and optionally Bindery. Stops everything with the `with` block."""
 
     def __init__(self, folder, program, per_second):
         self.folder, self.program, self.per_second = tempfile.mkdtemp(dir=folder), program, per_second
@@ -75,16 +78,17 @@ class Site:
     def __exit__(self, *error):
         self.stack.close()
 
-    def add_kea(self, peers=None, **ha):
+    def add_kea(self, peers=None, has_variables=False, **ha):
         """Starts the next server. Without peers it has no HA hook."""
         number = len(self.servers)
         leases = os.path.join(self.folder, "leases.csv")
         kea.write_leases(leases, [range(FIRST_CLIENTS)])
-        hooks = [kea.hook("lease_cmds")]
+        variables = {"binding-variables": guide_setting(self.program, "binding-variables", "expression")} if has_variables else {}
+        hooks = [kea.hook("lease_cmds", **variables)]
         if peers:
             hooks.append(kea.hook("ha", **{"high-availability": [{
                 "this-server-name": peers[number]["name"], "mode": "passive-backup", "peers": peers,
-                "multi-threading": guide_threading(self.program), **ha}]}))
+                "multi-threading": guide_setting(self.program, "multi-threading", "http-dedicated-listener"), **ha}]}))
         server = kea.Kea(os.path.join(self.folder, f"kea{number}"), {
             "cache-max-age": 0,
             "interfaces-config": {"interfaces": ["lo/::1"]}, "subnet6": [kea.subnet(relay) for relay in range(storm.RELAYS + 1)], "hooks-libraries": hooks,
@@ -128,6 +132,11 @@ class Site:
     def kea_mib(self):
         return nodes.peak_mib(self.servers[0].process.pid)
 
+    def kea_usage(self):
+        server = self.servers[0]
+        return {"cpu_ms": 1000 * nodes.processor_seconds([server.process.pid]), "memory_kib": 1024 * self.kea_mib(),
+                "lease_file_bytes": os.path.getsize(server.lease_file())}
+
     def storm(self, queried=(), seconds=storm.SECONDS):
         """Sends the storm. Relays query the given nodes, and the probe asks a follower among them."""
         load = storm.Storm(self.per_second, seconds)
@@ -141,7 +150,10 @@ class Site:
         before = {name: nodes.processor_seconds(pids) for name, pids in programs.items()}
         load.send(relays.start, sample.on_grant)
         figures = load.figures() | sample.figures()
-        figures |= {f"{name}_cpu_seconds": round(nodes.processor_seconds(pids) - before[name], 1) for name, pids in programs.items()}
+        for name, pids in programs.items():
+            used = nodes.processor_seconds(pids) - before[name]
+            figures[f"{name}_cpu_seconds"] = round(used, 1)
+            figures[f"{name}_cpu_ms_per_client"] = round(1000 * used / len(pids) / len(load.granted), 3)
         return figures | relays.figures() | {"kea_mib": self.kea_mib()}
 
     def warm_up(self):
@@ -190,6 +202,19 @@ class Drill:
             if feeder == "kea-ha":
                 figures["new_gaps"] = round(site.feeder_metric("bindery_kea_gaps_total")) - 1  # each start opens one
         return figures | {"kea_mib_without_bindery": alone, "kea_memory_ratio": round(figures["kea_mib"] / alone, 2)}
+
+    def binding_variables(self):
+        """Measures what a new client costs a Kea without Bindery, without the guide's binding variables and with them."""
+        figures = {}
+        for name, has_variables in (("without", False), ("with", True)):
+            with self.site() as site:
+                site.add_kea(has_variables=has_variables)
+                before = site.kea_usage()
+                load = storm.Storm(site.per_second, VARIABLES_SECONDS)
+                load.send()
+                figures |= {f"{what}_{name}": round((value - before[what]) / len(load.granted), 2)
+                            for what, value in site.kea_usage().items()}
+        return figures
 
     def highest_rate(self):
         """Compares the time from the first client until the backup has stored the last one."""
@@ -286,6 +311,7 @@ PARTS = {
     "pair": ("a hot-standby pair", ALL_NODES, lambda drill: drill.storm(is_pair=True)),
     "pair-kill": ("a hot-standby pair, the leader killed", KILLED, lambda drill: drill.storm(is_pair=True, is_leader_killed=True)),
     "file": ("one server, fed from its lease file", ALL_NODES, lambda drill: drill.storm(feeder="kea-csv")),
+    "variables": ("Kea alone, for each client, without and with binding variables", {}, Drill.binding_variables),
     "highest": ("Kea's highest rate, beside a second Kea as backup", {"ratio": ("at least", 1)}, Drill.highest_rate),
     "wait": ("wait-backup-ack, beside etcd", {"late": ("at most", 0), "ratio": ("at least", 1)}, Drill.waiting),
     "overflow": ("a storm after the feeder's queue overflowed",

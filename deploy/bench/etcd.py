@@ -5,9 +5,11 @@ import shutil
 import subprocess
 import threading
 import time
+import urllib.request
 
 CLIENT_PORT = 11370
 PEER_PORT = 11380
+NODES = range(3)
 VALUE_OCTETS = 250
 START_SECONDS_MAX = 60
 REPLY_SECONDS_MAX = 60
@@ -57,8 +59,8 @@ class Etcd:
         self.start()
 
     def start(self):
-        peers = ",".join(f"e{i}=http://127.0.0.1:{PEER_PORT + i}" for i in range(3))
-        for i in range(3):
+        peers = ",".join(f"e{i}=http://127.0.0.1:{PEER_PORT + i}" for i in NODES)
+        for i in NODES:
             client, peer = f"http://127.0.0.1:{CLIENT_PORT + i}", f"http://127.0.0.1:{PEER_PORT + i}"
             with open(os.path.join(self.folder, f"e{i}.log"), "a") as log:
                 self.nodes.append(subprocess.Popen(
@@ -72,9 +74,16 @@ class Etcd:
             self.stop()
             raise
 
-    def calls(self, method):
+    def leader(self):
+        for i in NODES:
+            with urllib.request.urlopen(f"http://127.0.0.1:{CLIENT_PORT + i}/metrics", timeout=REPLY_SECONDS_MAX) as page:
+                if b"\netcd_server_is_leader 1\n" in page.read():
+                    return i
+        raise SystemExit("Error: no etcd node is the leader (expected one); run the benchmark again")
+
+    def calls(self, method, nodes=NODES):
         import grpc
-        return [grpc.insecure_channel(f"127.0.0.1:{CLIENT_PORT + i}").unary_unary("/etcdserverpb.KV/" + method) for i in range(3)]
+        return [grpc.insecure_channel(f"127.0.0.1:{CLIENT_PORT + i}").unary_unary("/etcdserverpb.KV/" + method) for i in nodes]
 
     def await_leader(self):
         import grpc
@@ -88,15 +97,15 @@ class Etcd:
                 time.sleep(0.2)
         raise SystemExit(f"Error: etcd took no put within {START_SECONDS_MAX} s")
 
-    def keys_per_second(self, count, in_flight, first=0):
+    def keys_per_second(self, count, in_flight, first=0, nodes=NODES):
         """Puts so many keys from number `first` on, each by a call of its own, and waits for the last."""
         value = os.urandom(VALUE_OCTETS)
         requests = [put(b"key-%012d" % number, value) for number in range(first, first + count)]
-        return count / self.send("Put", requests, in_flight)[0]
+        return count / self.send("Put", requests, in_flight, nodes)[0]
 
-    def send(self, method, requests, in_flight):
-        """Sends requests to all nodes in turn, and waits for the last reply; the seconds that took, and the replies in their order."""
-        calls = self.calls(method)
+    def send(self, method, requests, in_flight, nodes=NODES):
+        """Sends requests to the nodes in turn, and waits for the last reply; the seconds that took, and the replies in their order."""
+        calls = self.calls(method, nodes)
         slots, failures, replies = threading.Semaphore(in_flight), [], [b""] * len(requests)
 
         def over(number, future):
@@ -109,7 +118,7 @@ class Etcd:
         begun, processor = time.monotonic(), time.process_time()
         for number, request in enumerate(requests):
             slots.acquire()
-            calls[number % 3].future(request, timeout=REPLY_SECONDS_MAX).add_done_callback(functools.partial(over, number))
+            calls[number % len(calls)].future(request, timeout=REPLY_SECONDS_MAX).add_done_callback(functools.partial(over, number))
         for _ in range(in_flight):
             slots.acquire()
         seconds = time.monotonic() - begun

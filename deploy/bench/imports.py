@@ -1,4 +1,4 @@
-"""Measures how Kea loads a lease file, and how `bindery feed kea-csv` imports it into three nodes."""
+"""Measures how Kea loads a lease file, and how `bindery feed kea-csv` imports it into a cluster."""
 import os
 import shutil
 import subprocess
@@ -47,10 +47,14 @@ def run_feeder(cluster: Any, path: str) -> Figures:
 
 def import_once(cluster: Any, path: str) -> Figures:
     """Imports the file. The nodes' figures include the sweep, and the flush and compactions that the import causes."""
-    pids = [cluster.pid(node) for node in bindery.NODES]
+    pids = [cluster.pid(node) for node in cluster.nodes]
     cpu_before = [nodes.processor_seconds([pid]) for pid in pids]
     bytes_before = [nodes.written_bytes(pid) for pid in pids]
+    follower = bindery.follower(cluster) if len(pids) > 1 else None
+    received = follower and cluster.raft_bytes(follower)
     figures = run_feeder(cluster, path)
+    if follower:
+        figures["follower_received_bytes"] = cluster.raft_bytes(follower) - received
     nodes.await_calm(*pids)
     figures["node_cpu_seconds"] = [round(nodes.processor_seconds([pid]) - before, 1)
                                    for pid, before in zip(pids, cpu_before, strict=True)]
@@ -62,12 +66,12 @@ def import_once(cluster: Any, path: str) -> Figures:
     return figures
 
 
-def import_twice(home: str, program: str, path: str) -> dict[str, Figures]:
+def import_twice(home: str, program: str, path: str, size: int = 3) -> dict[str, Figures]:
     """Imports the file into a new cluster, and then again. Its subnets must be in PATH.conf."""
-    cluster = bindery.Cluster(home, program)
+    cluster = bindery.Cluster(home, program, size=size)
     try:
         cluster.command("link", "import-kea", path + ".conf", *cluster.servers())
-        nodes.await_calm(*map(cluster.pid, bindery.NODES))
+        nodes.await_calm(*map(cluster.pid, cluster.nodes))
         return {"first": import_once(cluster, path), "second": import_once(cluster, path)}
     finally:
         cluster.stop()

@@ -1,8 +1,10 @@
 """Runs the Kea of Debian unstable for comparisons: servers on loopback, alone or as a pair, and their lease files. Needs root."""
+import contextlib
 import functools
 import json
 import os
 import shutil
+import signal
 import socket
 import subprocess
 import time
@@ -14,6 +16,7 @@ ROOT = os.path.join(os.environ.get("KEA_ROOTS", "/var/cache/bindery/kea"), "sid"
 START_SECONDS_MAX = 900
 COMMAND_SECONDS_MAX = 60
 PAIR_SECONDS_MAX = 60
+CRASH_SECONDS_MAX = 5
 LEASEQUERY_PORT, SERVER_PORT, RELAY_PORT, PARTNER_PORT = 16_551, 16_552, 16_553, 16_555
 COLUMNS = ("address,duid,valid_lifetime,expire,subnet_id,pref_lifetime,lease_type,iaid,prefix_len,fqdn_fwd,fqdn_rev,hostname,hwaddr,state,user_context,hwtype,hwaddr_source,"
            "pool_id")
@@ -93,12 +96,15 @@ class Kea:
                 "multi-threading": {"enable-multi-threading": True},
                 "loggers": [{"name": "kea-dhcp6", "severity": "WARN", "output-options": [{"output": "stdout"}]}],
                 **config}}, file, indent=1)
-        inside = " && ".join([f"mount --rbind /dev {ROOT}/dev", *mounts,
-                              f"exec chroot {ROOT} /usr/sbin/kea-dhcp6 -c /etc/kea/kea-dhcp6.conf -p {port} -P {RELAY_PORT}"])
+        self.script = " && ".join([f"mount --rbind /dev {ROOT}/dev", *mounts,
+                                   f"exec chroot {ROOT} /usr/sbin/kea-dhcp6 -c /etc/kea/kea-dhcp6.conf -p {port} -P {RELAY_PORT}"])
+        self.start()
+
+    def start(self):
         started = time.monotonic()
-        with open(os.path.join(home, "log"), "w") as log:
+        with open(os.path.join(self.home, "log"), "a") as log:
             # Each command of this line takes the place of the one before, so that the process is Kea in the end.
-            self.process = subprocess.Popen(["unshare", "--mount", "sh", "-c", inside], stdout=log, stderr=log,
+            self.process = subprocess.Popen(["unshare", "--mount", "sh", "-c", self.script], stdout=log, stderr=log,
                                             env={**os.environ, "KEA_PIDFILE_DIR": "/run/kea", "KEA_LOCKFILE_DIR": "none"})
         try:
             self.await_serving()
@@ -106,6 +112,22 @@ class Kea:
             self.stop()
             raise
         self.start_seconds = time.monotonic() - started
+
+    def survive_crash(self, query, *arguments):
+        """Calls a function that queries only this Kea. If it fails because Kea has crashed, restarts Kea and calls it once more.
+
+        The lease_query hook of Kea 3.0.4 rarely dies of SIGSEGV.
+        """
+        try:
+            return query(*arguments)
+        except (OSError, SystemExit):
+            with contextlib.suppress(subprocess.TimeoutExpired):
+                self.process.wait(timeout=CRASH_SECONDS_MAX)
+            if self.process.returncode != -signal.SIGSEGV:
+                raise
+        print("restarting Kea, which has crashed", flush=True)
+        self.start()
+        return query(*arguments)
 
     def lease_file(self):
         return os.path.join(self.home, "var-lib", "kea-leases6.csv")

@@ -90,7 +90,7 @@ class Loads:
         cluster.command("link", "import-kea", str(config), "--source", "kea", *cluster.servers())
         cluster.command("feed", "kea-csv", str(leases), "--source", "kea", *cluster.servers())
         cluster.settle()
-        self.follower = bindery.leader(cluster) % len(bindery.NODES) + 1
+        self.follower = bindery.follower(cluster)
         self.port = cluster.port(self.follower, LEASEQUERY_ROLE)
 
     def metric(self, name: str) -> float:
