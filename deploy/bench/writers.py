@@ -45,6 +45,11 @@ def total(turns: list[Work]) -> Work:
     return Work(*map(sum, zip(*turns, strict=True)))
 
 
+def put_links(cluster: Any, clients: int) -> None:
+    """Creates the links in advance, so that one feeder is not paused for long while the other starts. It would time out."""
+    bindery.Feeding(cluster).run("--clients", str(clients), "--renew", "1")
+
+
 @contextlib.contextmanager
 def bindery_writers(cluster: Any, count: int, first_client: int) -> Iterator[Turn]:
     """Runs `bindery bench feed --one-by-one` of the cluster's own package. The leader's metrics count its commits."""
@@ -70,8 +75,9 @@ def bindery_writers(cluster: Any, count: int, first_client: int) -> Iterator[Tur
         before, commits = commits, read_commits()
         return Work(commits - before, seconds, cpu_seconds)
 
-    with subprocess.Popen([cluster.program, "bench", "feed", "--one-by-one", "--feeders", str(count), "--first", str(first_client),
-                           "--clients", str(CLIENTS), "--server", f"127.0.0.1:{cluster.port(leader, 2)}"]) as feeder:
+    with subprocess.Popen([cluster.program, "bench", "feed", "--one-by-one", "--without-links", "--feeders", str(count),
+                           "--first", str(first_client), "--clients", str(CLIENTS),
+                           "--server", f"127.0.0.1:{cluster.port(leader, 2)}"]) as feeder:
         try:
             bindery.await_condition(has_begun, "the first commit")
             feeder.send_signal(signal.SIGSTOP)
@@ -111,6 +117,8 @@ def report(title: str, rounds: list[Round]) -> dict[str, Any]:
     outside = max(0, math.floor(len(ratios) / 2 - 0.98 * math.sqrt(len(ratios)) - 0.5))
     median, low, high = statistics.median(ratios), ratios[outside], ratios[-1 - outside]
     own, peer = (total(list(side)) for side in zip(*rounds, strict=True))
+    if not (own.commits and peer.commits):
+        sys.exit(f"Error: {title}: one side made no commit (expected hundreds in each turn); use a less busy machine")
     print(f"{title}: {own.rate():,.0f} beside {peer.rate():,.0f} commits a second, ratio {median:.2f} ({low:.2f} to {high:.2f});"
           f" {own.cpu_ms():.2f} beside {peer.cpu_ms():.2f} ms of CPU time for each, ratio {own.cpu_ms() / peer.cpu_ms():.2f}", flush=True)
     return {"rate_ratio": round(median, 3), "interval": [round(low, 3), round(high, 3)],
