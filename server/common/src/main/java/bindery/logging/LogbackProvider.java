@@ -109,6 +109,7 @@ public final class LogbackProvider extends LogbackServiceProvider {
     appender.start();
     context.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(appender);
     LEVELS.forEach((name, level) -> context.getLogger(name).setLevel(level));
+    context.addTurboFilter(new RatisLogFilter());
     return appender;
   }
 

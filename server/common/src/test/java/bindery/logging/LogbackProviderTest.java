@@ -8,6 +8,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.encoder.JsonEncoder;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +36,35 @@ final class LogbackProviderTest {
 
     assertThat(context.getLogger(Logger.ROOT_LOGGER_NAME).getAppender("stderr")).isNotNull();
     assertThat(context.getLogger("bindery.kea").getLevel()).isEqualTo(Level.INFO);
-    assertThat(context.getTurboFilterList()).singleElement().isInstanceOf(LogRateLimitFilter.class);
+    assertThat(context.getTurboFilterList())
+        .hasExactlyElementsOfTypes(RatisLogFilter.class, LogRateLimitFilter.class);
+  }
+
+  @Test
+  void ratisLog_ordinaryStopOrChangeOfLeader_isOmitted() {
+    var log = initialized().getLogger("org.apache.ratis.server.RaftServer$Division");
+    ListAppender<ILoggingEvent> lines = new ListAppender<>();
+    lines.start();
+    log.addAppender(lines);
+    log.setAdditive(false);
+
+    log.error("{}: Failed appendEntries* {}", "n2", "stopping", new ServerNotReadyException());
+    log.warn(
+        "{}: Failed to recognize {} as leader for {} since peerTerm = {}",
+        "n1",
+        "n3",
+        "APPEND_ENTRIES",
+        1);
+    log.error("{}: Failed appendEntries* {}", "n2", "disk", new IOException());
+
+    assertThat(lines.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly("n2: Failed appendEntries* disk");
+  }
+
+  // This module does not depend on Ratis.
+  private static final class ServerNotReadyException extends IOException {
+    private static final long serialVersionUID = 1;
   }
 
   @Test
