@@ -14,7 +14,7 @@ final class GuideMachines {
   static final List<String> ALL = List.of("n1", "n2", "n3", "kea1", "admin");
 
   private static final Map<String, Integer> NUMBERS =
-      Map.of("n1", 1, "n2", 2, "n3", 3, "n4", 4, "kea1", 5, "admin", 9);
+      Map.of("n1", 1, "n2", 2, "n3", 3, "n4", 4, "kea1", 5, "kea2", 6, "relay", 8, "admin", 9);
 
   // All machines have the host key of their image, so root uses that key too. They run no login
   // manager, which PAM would call.
@@ -38,14 +38,18 @@ final class GuideMachines {
     this.directory = directory;
     SystemdContainer.prepareNetwork();
     bindMounts = new HashMap<>(files);
-    // The guide names the amd64 package, whatever this host's architecture.
-    bindMounts.put("/root/" + deb.getFileName().toString().replace("_arm64", "_amd64"), deb);
+    bindMounts.put("/root/" + nameInGuide(deb), deb);
     for (String name : ALL) {
       boot(name);
     }
   }
 
-  /** Boots a machine. Only n4 is not running at first. */
+  /** Returns a package's file name. The guide names amd64, whatever this host's architecture. */
+  static String nameInGuide(Path deb) {
+    return deb.getFileName().toString().replace("_arm64", "_amd64");
+  }
+
+  /** Boots a machine. At first, n4, kea2 and relay are not running. */
   void boot(String name) throws IOException {
     StringBuilder hosts = new StringBuilder("127.0.0.1 localhost\n::1 localhost\n");
     NUMBERS.forEach((host, number) -> hosts.append("10.0.0." + number + " " + host + "\n"));

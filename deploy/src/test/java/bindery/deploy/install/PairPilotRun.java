@@ -1,5 +1,7 @@
 package bindery.deploy.install;
 
+import static bindery.deploy.install.KeaPair.PRIMARY;
+import static bindery.deploy.install.KeaPair.STANDBY;
 import static bindery.deploy.install.PilotRouter.duid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -12,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -21,44 +22,17 @@ import java.util.Map;
  */
 final class PairPilotRun {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final String PRIMARY = "2001:db8:ff::1";
-  private static final String STANDBY = "2001:db8:ff::2";
   private static final String CHECK = "bindery feed kea-csv --check\n";
-
-  // Makes Debian's default configuration that of server %1$d of a pair.
-  private static final String KEA_SETUP =
-      """
-      ip address add 2001:db8:ff::%1$d/64 dev eth0 nodad
-      for _ in $(seq 100); do [ -z "$(ip address show tentative)" ] && break; sleep 0.1; done
-      sed -i -e 's|"interfaces": \\[ ]|"interfaces": [ "eth0/2001:db8:ff::%1$d" ]|' \
-        -e '/"Dhcp6": {/r /dev/stdin' /etc/kea/kea-dhcp6.conf <<END
-      "hooks-libraries": [ { "library": "libdhcp_lease_cmds.so" },
-        { "library": "libdhcp_ha.so", "parameters": { "high-availability": [ {
-          "this-server-name": "kea%1$d", "mode": "hot-standby",
-          "heartbeat-delay": 1000, "max-response-delay": 10000, "max-unacked-clients": 0,
-          "peers": [ { "name": "kea1", "url": "http://10.0.0.1:8005/", "role": "primary" },
-            { "name": "kea2", "url": "http://10.0.0.2:8005/", "role": "standby" } ] } ] } } ],
-      END
-      systemctl start kea-dhcp6-server
-      """;
-
-  // The machines have no curl.
-  private static final String HEARTBEAT =
-      """
-      body='{ "command": "ha-heartbeat" }'
-      exec 3<>/dev/tcp/$(hostname | sed s/kea/10.0.0./)/8005
-      printf 'POST / HTTP/1.0\\r\\nContent-Type: application/json\\r\\nContent-Length: %d\\r\\n\\r\\n%s' \
-        ${#body} "$body" >&3
-      timeout 5 cat <&3
-      """;
 
   private final SystemdContainer primary;
   private final SystemdContainer standby;
+  private final KeaPair pair;
   private final PilotRouter router = new PilotRouter();
 
   private PairPilotRun(Path directory, Path deb) throws IOException {
     primary = boot(directory, 1, Map.of("/root/" + deb.getFileName(), deb));
     standby = boot(directory, 2, Map.of());
+    pair = new KeaPair(primary, standby);
   }
 
   public static void main(String[] arguments) throws Exception {
@@ -72,15 +46,11 @@ final class PairPilotRun {
     String name = "kea" + number;
     String address = "10.0.0." + number;
     String hosts = "127.0.0.1 localhost\n::1 localhost\n%s %s\n".formatted(address, name);
-    SystemdContainer machine =
-        SystemdContainer.boot(
-            SystemdContainer.DEBIAN_13, directory.resolve(name), name, address, hosts, files);
-    machine.runChecked(KEA_SETUP.formatted(number));
-    return machine;
+    return SystemdContainer.boot(
+        SystemdContainer.DEBIAN_13, directory.resolve(name), name, address, hosts, files);
   }
 
   private void follow(Path page) throws IOException {
-    awaitHotStandby();
     for (DocCommands.Step step : DocCommands.read(page)) {
       String commands = step.commands();
       if (KeaAppArmor.testsConfig(commands)) {
@@ -105,11 +75,7 @@ final class PairPilotRun {
   }
 
   private void configurePair(String settings, String restart) {
-    for (SystemdContainer kea : List.of(standby, primary)) {
-      KeaGuide.addToKeaConfig(kea, settings);
-      kea.runChecked(KeaAppArmor.confine(restart));
-      awaitHotStandby();
-    }
+    pair.reconfigure(settings, restart);
     CommandResult check = primary.run(CHECK);
     assertThat(check.exit()).as(check.output()).isEqualTo(3);
     assertThat(check.output().lines().filter(line -> line.matches("[a-z-]+: .*")))
@@ -135,7 +101,7 @@ final class PairPilotRun {
   private void checkFailover() throws IOException {
     assertThat(primary.run("bindery health").output()).contains("ha-partner");
     primary.runChecked("systemctl stop kea-dhcp6-server");
-    awaitState(standby, "partner-down");
+    KeaPair.awaitState(standby, "partner-down");
     router.grantPrefix(2, STANDBY);
     long failover = Instant.now().getEpochSecond();
     await()
@@ -144,7 +110,7 @@ final class PairPilotRun {
     awaitAnswerWith(1);
 
     primary.runChecked("systemctl start kea-dhcp6-server");
-    awaitHotStandby();
+    pair.awaitHotStandby();
     awaitAnswerWith(2);
 
     // The time of the failover stays unknown, even when later times are certain again.
@@ -172,18 +138,5 @@ final class PairPilotRun {
                   .hasSize(clients)
                   .allMatch(client -> !client.relayData().isEmpty());
             });
-  }
-
-  private void awaitHotStandby() {
-    awaitState(primary, "hot-standby");
-    awaitState(standby, "hot-standby");
-  }
-
-  private static void awaitState(SystemdContainer kea, String state) {
-    await()
-        .atMost(TIMEOUT)
-        .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> assertThat(kea.run(HEARTBEAT).output()).contains("\"state\": \"" + state + "\""));
   }
 }

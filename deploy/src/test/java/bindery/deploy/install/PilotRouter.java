@@ -1,6 +1,7 @@
 package bindery.deploy.install;
 
 import bindery.deploy.testbed.client.DhcpClient;
+import bindery.deploy.testbed.client.DhcpLease;
 import bindery.deploy.testbed.client.DhcpLease.Ia;
 import bindery.deploy.testbed.client.DhcpTransport;
 import bindery.deploy.testbed.client.RawDhcpMessage;
@@ -12,6 +13,8 @@ import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** Plays the router of the guide: it relays its clients' messages, and queries the nodes. */
 final class PilotRouter {
@@ -21,6 +24,8 @@ final class PilotRouter {
   static final String PILOT = "2001:db8:ff::547";
 
   private final Map<Integer, DhcpClient> clients = new HashMap<>();
+  private @Nullable DhcpTransport transport;
+  private String server = "";
 
   /** Adds the router's address to the bridge of {@link SystemdContainer#prepareNetwork}. */
   PilotRouter() {
@@ -28,7 +33,7 @@ final class PilotRouter {
   }
 
   static String duid(int client) {
-    return "0003000102005e2000%02x".formatted(client);
+    return "0003000102005e20%04x".formatted(client);
   }
 
   /** Gets or renews a prefix. A Rebind needs no server DUID, and Kea grants a new prefix for it. */
@@ -45,9 +50,25 @@ final class PilotRouter {
             SimulatedRelayHop.parseAddress(LINK),
             SimulatedRelayHop.parseAddress("fe80::" + number),
             new byte[0]);
-    try (DhcpTransport transport = DhcpTransport.ofRelay(ADDRESS, List.of(kea))) {
-      client.accept(transport.exchange(client.message(type).via(List.of(hop))));
+    client.accept(transportTo(kea).exchange(client.message(type).via(List.of(hop))));
+  }
+
+  // The socket stays open. While another thread starts a process, that process shares the socket,
+  // so its port could not be bound again.
+  private DhcpTransport transportTo(String kea) throws IOException {
+    if (transport == null || !kea.equals(server)) {
+      if (transport != null) {
+        transport.close();
+      }
+      transport = DhcpTransport.ofRelay(ADDRESS, List.of(kea));
+      server = kea;
     }
+    return transport;
+  }
+
+  /** Returns the {@link DhcpLease#key} of the prefix that a client holds. */
+  String prefixOf(int client) {
+    return Objects.requireNonNull(clients.get(client)).leases().get(0).key();
   }
 
   /** Queries the link without asking for the relay data, as many routers do. */

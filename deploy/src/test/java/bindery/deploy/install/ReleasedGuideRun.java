@@ -10,14 +10,12 @@ import java.nio.file.Path;
  * that cluster with {@code bindery hosts}: {@code ReleasedGuideRun DIR DOCS PACKAGES}.
  */
 final class ReleasedGuideRun {
-  private static final Path GUIDE = Path.of("src/test/resources/released/install-1.0.0.txt");
-
   private ReleasedGuideRun() {}
 
   public static void main(String[] arguments) throws Exception {
     FedSite site = new FedSite(arguments);
     GuideMachines machines = site.machines;
-    for (DocCommands.Step step : DocCommands.read(GUIDE)) {
+    for (DocCommands.Step step : DocCommands.read(ReleasedSite.GUIDE)) {
       if (step.target().equals("bootstrap")) {
         machines
             .nodes()

@@ -30,10 +30,12 @@ final class SystemdContainer {
   private static final String BRIDGE = "lan";
 
   private final String name;
+  private final String address;
   private final Process init;
 
-  private SystemdContainer(String name, Process init) {
+  private SystemdContainer(String name, String address, Process init) {
     this.name = name;
+    this.address = address;
     this.init = init;
   }
 
@@ -103,7 +105,7 @@ final class SystemdContainer {
             .redirectErrorStream(true)
             .redirectOutput(directory.resolve("console").toFile())
             .start();
-    SystemdContainer machine = new SystemdContainer(name, init);
+    SystemdContainer machine = new SystemdContainer(name, address, init);
     await()
         .atMost(BOOT_TIMEOUT)
         .untilAsserted(
@@ -170,6 +172,10 @@ final class SystemdContainer {
 
   String name() {
     return name;
+  }
+
+  String address() {
+    return address;
   }
 
   private boolean isUp() {

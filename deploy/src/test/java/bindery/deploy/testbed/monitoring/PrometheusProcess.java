@@ -129,6 +129,16 @@ public final class PrometheusProcess implements AutoCloseable {
     awaitAlertsExcept(Set.of("BinderyAnswersTerminated"));
   }
 
+  /** Returns the alerts that have fired in the last day, apart from machine-dependent ones. */
+  public Set<String> firedAlerts() throws IOException {
+    Set<String> fired =
+        new TreeSet<>(
+            query("count_over_time(ALERTS{alertstate='firing'}[1d])")
+                .findValuesAsText("alertname"));
+    fired.removeAll(MACHINE_DEPENDENT);
+    return fired;
+  }
+
   /** Waits until every rule has been evaluated after this call. */
   public void awaitEvaluation() {
     Instant start = Instant.now();
