@@ -45,7 +45,7 @@ final class RoutedCustomers {
   private final SystemdContainer admin;
   private final SystemdContainer relay;
   private final PilotRouter router = new PilotRouter();
-  private final FutureTask<Void> background = new FutureTask<>(this::runInBackground);
+  private final FutureTask<Integer> background = new FutureTask<>(this::runInBackground);
 
   // The keys are those of DhcpLease.
   private final Map<String, String> nextHops = new HashMap<>();
@@ -71,13 +71,14 @@ final class RoutedCustomers {
     new Thread(background, "customers").start();
   }
 
-  private Void runInBackground() throws IOException, InterruptedException {
-    for (int round = 0; !background.isCancelled(); round++) {
+  private int runInBackground() throws IOException, InterruptedException {
+    int round = 0;
+    for (; !background.isCancelled(); round++) {
       exchange(round);
       checkAnswer(round);
       TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
     }
-    return null;
+    return round;
   }
 
   private synchronized void exchange(int round) throws IOException {
