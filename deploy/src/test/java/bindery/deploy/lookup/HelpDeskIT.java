@@ -225,7 +225,6 @@ final class HelpDeskIT {
     assertThat(tab.text("#sources .badge")).isEqualTo("fed");
     checkScreens("online");
     if (Boolean.getBoolean("pages.write")) {
-      tab.awaitText("#totals > :last-child", "1"); // the count of bindings is cached for 30 s
       tab.screenshot(Path.of("../docs/console.png"), "#search");
     }
     assertThat(save("#search-status", "bindery-leases.xlsx"))
@@ -275,7 +274,7 @@ final class HelpDeskIT {
     checkScreens("no-relay-data");
 
     CommandResult history = run("lease", "history", "--interface-id=ge-0/0/12", "--at=@" + now);
-    assertThat(history.exitCode()).isEqualTo(6);
+    assertThat(history.exitCode()).isEqualTo(4);
     assertThat(history.out()).contains("no lease");
     assertThat(history.err()).contains("Warning: 1 live lease lacks relay data");
     JsonNode reply = api().get(200, "history", "interface_id=ge-0/0/12", "at=@" + now);

@@ -350,10 +350,10 @@ final class LookupIT {
 
   @Test
   @Order(6)
-  void searchByLine_whileLeasesLackRelayData_isUncertain() throws IOException {
+  void searchByLine_whileLeasesLackRelayData_warnsAndKeepsItsExitCode() throws IOException {
     CommandResult found = ask(1, "lease", "find", "--subscriber-id", "customer 4712");
 
-    assertThat(found.exitCode()).isEqualTo(6);
+    assertThat(found.exitCode()).isEqualTo(4);
     // Seven were fed without it. Answers also omit it for an eighth, after its client's direct
     // release, but a search by line finds that one.
     assertThat(found.err()).contains("Warning: 7 live leases lack relay data");

@@ -9,6 +9,7 @@ import bindery.v1.LookupSummary;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Builds the HTTP API's replies. Each starts with a {@code result}, which is {@code nobody} only if
@@ -44,8 +45,21 @@ final class HttpApiReplies {
             .put("sole_holder", hasSoleHolder ? clients.get(0) : null)
             .put("from", LeaseColumns.time(history.getFrom()))
             .put("until", LeaseColumns.time(history.getTo()));
-    return new JsonReply(
-        reply, "timeline", LookupJson.timeline(history).iterator(), historyTail(history));
+    Stream<ObjectNode> timeline =
+        LookupJson.timeline(history).map(entry -> mayLackLeases ? doubtNobody(entry) : entry);
+    return new JsonReply(reply, "timeline", timeline.iterator(), historyTail(history));
+  }
+
+  // The released commands keep such a row and print a warning, but a script reads no warning.
+  private static ObjectNode doubtNobody(ObjectNode entry) {
+    if (!entry.path("type").asText().equals("nobody")) {
+      return entry;
+    }
+    return entry
+        .put("type", "unknown")
+        .put("reason", "no_relay_data")
+        .put("source", "")
+        .put("description", "a lease without relay data may have been on this line");
   }
 
   private static ObjectNode historyTail(LeaseHistoryResponse history) {

@@ -85,9 +85,10 @@ public final class LookupJson {
     for (UnknownInterval unknown : history.getUnknownList()) {
       entries.add(new Entry(unknown.getFrom(), () -> entry(unknown)));
     }
-    boolean mayLackLeases = history.getSummary().getRelayDataWarningsCount() > 0;
     for (VacantInterval vacant : history.getVacantList()) {
-      entries.add(new Entry(vacant.getFrom(), () -> entry(vacant, mayLackLeases)));
+      Supplier<ObjectNode> json =
+          () -> entry("nobody", vacant.getFrom(), LeaseColumns.time(vacant.getUntil()));
+      entries.add(new Entry(vacant.getFrom(), json));
     }
     entries.sort(Comparator.comparingLong(Entry::from));
     return entries.stream().map(entry -> entry.json().get());
@@ -108,16 +109,6 @@ public final class LookupJson {
     putList(json, "sources", period.getSourcesList());
     return json.put("uncertain", period.getUncertain())
         .put("line_assumed", period.getLineAssumed());
-  }
-
-  private static ObjectNode entry(VacantInterval vacant, boolean mayLackLeases) {
-    String until = LeaseColumns.time(vacant.getUntil());
-    return mayLackLeases
-        ? entry("unknown", vacant.getFrom(), until)
-            .put("reason", "no_relay_data")
-            .put("source", "")
-            .put("description", "a lease without relay data may have been on this line")
-        : entry("nobody", vacant.getFrom(), until);
   }
 
   private static ObjectNode entry(UnknownInterval unknown) {

@@ -107,7 +107,7 @@ final class MissingRelayDataTest {
           .startsWith("2 live leases lack relay data");
     }
     assertThat(warnings(request().setRelay("2001:db8:a::1"))).hasSize(1);
-    // The commands of 1.0.0 derive their exit code from these.
+    // The commands derive their exit code from these, and it must stay the same.
     LookupSummary summary = fixture.find(request().setMatch("port")).getSummary();
     assertThat(summary.getWarningsList()).isEmpty();
     assertThat(summary.getRelayDataWarningsList()).hasSize(1);

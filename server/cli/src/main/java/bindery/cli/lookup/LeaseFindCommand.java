@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Exit codes: 0 found, 4 nothing found, 6 leases may be missing: the limit was reached, or"
-          + " nothing was found and a warning says that the data is incomplete.",
+          + " nothing was found while a source is silent, in its first resync, or has a warning about missing leases.",
       "",
       "Example: bindery lease find 02:00:5e:20:00:0b",
       "Example: bindery lease find --interface-id ge-0/0/7 -o json",
@@ -186,7 +186,7 @@ final class LeaseFindCommand extends SearchCommand {
     printInterpretations(found.getInterpretationsList());
     String none = found.getLastPeriodsCount() > 0 ? "no current lease" : "nothing";
     boolean isEmpty = summary.getResults() == 0;
-    boolean isUncertain = isEmpty && !LeaseColumns.warnings(summary).isEmpty();
+    boolean isUncertain = isEmpty && summary.getWarningsCount() > 0;
     printMessage(
         (isEmpty ? none : Plural.of(summary.getResults(), "lease"))
             + " found for "

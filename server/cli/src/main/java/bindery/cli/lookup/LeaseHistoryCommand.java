@@ -125,9 +125,6 @@ final class LeaseHistoryCommand extends SearchCommand {
               + (history.getVacantCount() > 0 ? " where marked unknown" : "")
               + (history.getPeriodsCount() > 0 ? "; only the last known holder is shown" : ""));
       exitCode = ExitCode.INCOMPLETE;
-    } else if (history.getSummary().getRelayDataWarningsCount() > 0) {
-      printMessage("no lease found for " + subject + ", but the cluster's data is incomplete");
-      exitCode = ExitCode.INCOMPLETE;
     } else {
       printMessage((isSubscriber ? "no lease for " : "nobody held ") + subject);
       exitCode = ExitCode.NOTHING_FOUND;
