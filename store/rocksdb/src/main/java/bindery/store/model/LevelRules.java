@@ -40,6 +40,11 @@ public record LevelRules(long level) {
     return level >= 12;
   }
 
+  /** An end that replaces the tombstone of another client does not keep that client's line. */
+  public boolean forgetsLineOfOtherClient() {
+    return level >= 12;
+  }
+
   /** Each source has its own row of gaps, with its own limit. */
   public boolean keepsGapsForEachSource() {
     return level >= 12;

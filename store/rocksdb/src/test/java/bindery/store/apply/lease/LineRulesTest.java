@@ -221,6 +221,16 @@ final class LineRulesTest {
   }
 
   @Test
+  void put_afterAnEndWhoseGrantWasMissed_getsNoLineOfTheFormerClient() {
+    kea.send(on("a", A, 99_000).put(FIRST));
+    kea.send(on("a", A, 99_010).end(FIRST));
+    kea.send(direct(B, 99_030).fromKea().end(FIRST));
+    kea.send(direct(B, 99_090).fromKea().put(FIRST));
+
+    assertThat(lineOf(FIRST)).isEmpty();
+  }
+
+  @Test
   void put_direct_hidesTheRelayDataFromAnswersButKeepsTheLine() {
     kea.send(on("a", A, 99_000).put(FIRST));
     kea.send(direct(A, 99_001).put(FIRST));
