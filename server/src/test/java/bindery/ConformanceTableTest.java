@@ -75,7 +75,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 30),
-                ids("E", 1, 97))
+                ids("E", 1, 98))
             .flatMap(stream -> stream)
             .toList();
 
