@@ -49,7 +49,7 @@ public final class Logging {
             @Override
             protected void append(ILoggingEvent event) {
               // Query audit lines would push all other events out of the buffer.
-              if (!event.getLoggerName().equals("bindery.audit")) {
+              if (!event.getLoggerName().startsWith("bindery.audit")) {
                 RECENT.add(
                     new RecentLogEvents.Event(
                         event.getTimeStamp(),

@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LookupAudit {
   private static final Logger LOG = LoggerFactory.getLogger("bindery.audit");
-  private static final Logger RATE_LIMITED_LOG = LoggerFactory.getLogger(LookupAudit.class);
+  private static final Logger RATE_LIMITED_LOG = LoggerFactory.getLogger("bindery.audit.anonymous");
 
   private LookupAudit() {}
 
@@ -58,8 +58,8 @@ public final class LookupAudit {
   }
 
   /**
-   * Logs a forbidden request. Without a certificate, that is no audit line: any host could repeat
-   * it until the journal has discarded the real ones.
+   * Logs a forbidden request. Without a certificate, the line has a rate limit: any host could
+   * repeat it until the journal has discarded the other audit lines.
    */
   public static void refused(LookupCaller caller, String path, String query) {
     Logger log = caller.principal().isEmpty() ? RATE_LIMITED_LOG : LOG;
