@@ -49,6 +49,7 @@ final class KeaDocRun {
             DhcpLoadGenerator.start(
                 RELAYS, CLIENTS, MAX_PER_SECOND, 1, DhcpLoadGenerator.noChecks())) {
       load.awaitExchanges(EXCHANGES);
+      load.slowDown();
       // A query before the first resync would be refused, which raises an alert.
       feeder.awaitLog("event=kea_reconciled");
       RestartableProcess query = testbed.startProcess("query", shell(commands.get(1)));

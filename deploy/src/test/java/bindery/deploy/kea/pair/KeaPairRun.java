@@ -76,6 +76,7 @@ final class KeaPairRun {
       load.awaitExchanges(CLIENTS);
       // Once the clients have stopped, their short leases soon raise no-renewals.
       if (pair.isRecommendedSetup()) {
+        load.slowDown();
         monitor.assertNoWarnings();
       }
       load.stop();

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
 public final class DhcpLoadGenerator implements AutoCloseable {
   private static final Duration EXCHANGES_TIMEOUT = Duration.ofMinutes(2);
   private static final long STOP_TIMEOUT_SECONDS = 60;
+  private static final int LOW_RATE_PER_SECOND = 30;
 
   // A load on an HA pair needs over four minutes for this many.
   private static final int LEASE_EVENTS_MAX = 100_000;
 
-  private final long intervalNanos;
   private final LongAdder served = new LongAdder();
   private final LongAdder abandoned = new LongAdder();
   private final LongAdder checked = new LongAdder();
@@ -42,6 +42,7 @@ public final class DhcpLoadGenerator implements AutoCloseable {
   private final Queue<LeaseEvent> leaseEvents = new LinkedBlockingQueue<>(LEASE_EVENTS_MAX);
   private final AtomicBoolean isStopping = new AtomicBoolean();
   private final List<Thread> threads = new ArrayList<>();
+  private volatile long intervalNanos;
   private volatile @Nullable Throwable failure;
 
   private DhcpLoadGenerator(long intervalNanos) {
@@ -117,6 +118,11 @@ public final class DhcpLoadGenerator implements AutoCloseable {
   /** Returns the minimum time between the starts of two exchanges of one relay. */
   public long intervalNanos() {
     return intervalNanos;
+  }
+
+  /** Lowers the rate to one that even a slow machine can feed, so that a backlog ends. */
+  public void slowDown() {
+    intervalNanos = TimeUnit.SECONDS.toNanos(threads.size()) / LOW_RATE_PER_SECOND;
   }
 
   public boolean isStopping() {
