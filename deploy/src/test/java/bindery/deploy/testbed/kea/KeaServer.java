@@ -77,8 +77,11 @@ public final class KeaServer implements AutoCloseable {
         script.append(" && ").append(mount);
       }
     }
+    // Kea loses leases from its files if kea-lfc needs longer than lfc-interval. The tests have
+    // short intervals, so other processes must not starve it.
     script.append(
-        " && exec chroot %s /usr/sbin/kea-dhcp6 -c /etc/kea/%s".formatted(root, CONFIG_NAME));
+        " && exec nice -n -10 chroot %s /usr/sbin/kea-dhcp6 -c /etc/kea/%s"
+            .formatted(root, CONFIG_NAME));
     process =
         new RestartableProcess(
             "kea" + config.host(),
