@@ -45,6 +45,11 @@ public record LevelRules(long level) {
     return level >= 12;
   }
 
+  /** A lease that expires between a resync and its sweep may have ended at any earlier time. */
+  public boolean doubtsExpiryAfterResync() {
+    return level >= 12;
+  }
+
   /** Each source has its own row of gaps, with its own limit. */
   public boolean keepsGapsForEachSource() {
     return level >= 12;

@@ -183,6 +183,21 @@ final class TimelineReaderTest extends TimelineTestBase {
   }
 
   @Test
+  void expiryBetweenAResyncAndItsSweep_isUnknownSinceTheLastExchange() {
+    ApplyFixture.Feed kea = start();
+    send(kea, 10, at(10, X).put(P, 45, 45).item());
+    send(kea, 50, ApplyFixture.BEGIN_SYNC);
+    send(kea, 50, at(50, Y).put(StoreSamples.address("2001:db8::1")).item());
+    send(kea, 50, END_SYNC);
+    cluster.setNow(NOW + 58);
+    var unused = cluster.stepAll();
+    confirm(kea, 0, 60);
+
+    assertThat(periods(1, 59)).containsExactly("X 10..55 SWEPT");
+    assertThat(unknown(1, 59)).containsExactly("END_UNKNOWN 11..55");
+  }
+
+  @Test
   void renewalWithoutRelayData_keepsTheLineUntilAMove() {
     ApplyFixture.Feed kea = start();
     send(kea, 10, at(10, X).line("port 7", "fe80::1").put(P, 100, 100).item());

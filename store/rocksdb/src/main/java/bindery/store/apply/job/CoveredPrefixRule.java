@@ -125,7 +125,8 @@ public final class CoveredPrefixRule {
     // the source reports it again.
     LeaseSource omittedBy = lease.sources().get(0);
     int rows =
-        new LeaseSourceRemover(overlay, each -> true, omittedBy, now).removeFrom(binding, lease);
+        new LeaseSourceRemover(overlay, each -> true, omittedBy, now, now)
+            .removeFrom(binding, lease);
     if (binding.leases().isEmpty()) {
       // The next exchange of this entry must not find the attributes of a deleted binding.
       binding.clearAttributes();
