@@ -414,6 +414,30 @@ final class ApiTlsTest {
   }
 
   @Test
+  void revokedNode_isRefusedByAClient_alsoIfItCouldResumeItsSession() throws Exception {
+    TestCertificates ca = new TestCertificates(directory.resolve("revoked-node"), "edge");
+    // The holder of a stolen key does not load the CRL.
+    TlsFiles stolen = ca.node("n1", "127.0.0.1");
+    Path ownCa = Files.copy(stolen.ca(), directory.resolve("stolen.crt"));
+    ReloadingTls node = ReloadingTls.open(new TlsFiles(ownCa, stolen.certificate(), stolen.key()));
+    ReloadingTls client = ReloadingTls.open(ca.client("alice", Role.OPERATOR));
+    try (FeedServerFixture live = FeedServerFixture.start(log, node);
+        ServerList servers =
+            new ServerList(List.of(live.address()), ApiSecurity.verifyingHostNames(client))) {
+      assertThat(tryDeleteLink(servers)).isNull();
+
+      ca.revoke("n1");
+      client.reloadIfChanged();
+
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(tryDeleteLink(servers)).hasMessageContaining("is revoked by its CA"));
+    }
+  }
+
+  @Test
   @Tag("slow")
   void certificateThatExpiresOnAnOpenConnection_isRetriedUntilItIsRenewed() throws Exception {
     ServerList[] connected = new ServerList[1];

@@ -9,17 +9,19 @@ import javax.net.ssl.SSLSessionContext;
 
 /**
  * Holds the TLS context for API connections, and invalidates cached sessions when the client
- * certificate is renewed. Not thread-safe.
+ * certificate is renewed or the CRL changes. Not thread-safe.
  */
 final class ClientTls {
   private final ReloadingTls tls;
   private final SslContext context;
   private X509Certificate presented;
+  private long crlReloadCount;
 
   ClientTls(ApiSecurity security) {
     tls = security.tls();
     context = security.newContext();
     presented = tls.certificate();
+    crlReloadCount = tls.crlReloadCount();
   }
 
   SslContext context() {
@@ -27,13 +29,13 @@ final class ClientTls {
   }
 
   /**
-   * Switches new connections to the certificate that is now on disk.
+   * Switches new connections to the certificate and the CRL that are now on disk.
    *
-   * @return true if it differs from the one that open connections presented
+   * @return true if open connections began with other ones
    */
-  boolean refreshCertificate() {
+  boolean refresh() {
     tls.reloadIfDue();
-    if (tls.certificate().equals(presented)) {
+    if (tls.certificate().equals(presented) && tls.crlReloadCount() == crlReloadCount) {
       return false;
     }
     invalidateSessions();
@@ -48,7 +50,8 @@ final class ClientTls {
 
   private void invalidateSessions() {
     presented = tls.certificate();
-    // A resumed session would keep its original certificate.
+    crlReloadCount = tls.crlReloadCount();
+    // A resumed session would keep its original certificate, and not verify the node's again.
     SSLSessionContext sessions = context.sessionContext();
     for (byte[] id : Collections.list(sessions.getIds())) {
       SSLSession session = sessions.getSession(id);

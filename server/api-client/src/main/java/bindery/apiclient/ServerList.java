@@ -43,8 +43,8 @@ import org.jspecify.annotations.Nullable;
  * Manages the gRPC channels to a list of nodes, and fails over to the next node when the current
  * one fails.
  *
- * <p>Connects to each node on first use, and reconnects when the client certificate is renewed.
- * Thread-safe. The creator closes it after all its users.
+ * <p>Connects to each node on first use, and reconnects when the client certificate or the CRL
+ * changes. Thread-safe. The creator closes it after all its users.
  */
 public final class ServerList implements AutoCloseable {
   /**
@@ -213,7 +213,7 @@ public final class ServerList implements AutoCloseable {
     if (closed) {
       throw new IllegalStateException("the server list is closed");
     }
-    if (tls != null && tls.refreshCertificate()) {
+    if (tls != null && tls.refresh()) {
       reconnect();
     }
     ManagedChannel channel = channels[current];

@@ -140,6 +140,7 @@ final class HostsCommandTest {
             "-rw-r----- root/bindery etc/bindery/tls/n2.key");
     assertThat(list("kea1"))
         .containsExactly(
+            "-rw-r--r-- root/root etc/bindery/tls/ca.crl",
             "-rw-r--r-- root/root etc/bindery/tls/ca.crt",
             "-rw-r--r-- root/root etc/bindery/tls/kea1.crt",
             "-rw-r----- root/bindery etc/bindery/tls/kea1.key",
@@ -151,6 +152,7 @@ final class HostsCommandTest {
             "-rw------- root/root etc/bindery/edge-north.env",
             "-rw-r--r-- root/root etc/bindery/tls/edge-north-backup.crt",
             "-rw-r----- root/bindery etc/bindery/tls/edge-north-backup.key",
+            "-rw-r--r-- root/root etc/bindery/tls/edge-north-ca.crl",
             "-rw-r--r-- root/root etc/bindery/tls/edge-north-ca.crt",
             "-rw-r--r-- root/root etc/bindery/tls/edge-north-operator.crt",
             "-rw------- root/root etc/bindery/tls/edge-north-operator.key");
@@ -364,7 +366,7 @@ final class HostsCommandTest {
   }
 
   @Test
-  void revokedName_isNotRevivedAndTheOtherNodesGetTheCrl() throws Exception {
+  void revokedName_isNotRevivedAndTheOtherHostsGetTheCrl() throws Exception {
     succeed(DESCRIPTION);
     cert("renew kea1 --days 1");
     cert("revoke kea1");
@@ -376,7 +378,9 @@ final class HostsCommandTest {
     assertThat(run.exit()).isEqualTo(1);
     assertThat(run.err()).contains("the certificate kea1 is revoked");
     assertThat(caFile("kea1.crt")).doesNotExist();
-    assertThat(listed(run)).hasSize(3).allMatch(line -> line.startsWith("renewal/n"));
+    assertThat(listed(run))
+        .map(line -> line.substring(0, line.indexOf(':')))
+        .containsExactly("renewal/n1.tar", "renewal/n2.tar", "renewal/n3.tar", "renewal/admin.tar");
     assertThat(extract("renewal/n1", "etc/bindery/tls/ca.crl"))
         .isEqualTo(Files.readString(caFile("ca.crl")));
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class ReloadingCrls {
   private static final Logger LOG = LoggerFactory.getLogger(ReloadingCrls.class);
 
-  private final Optional<Path> file;
+  private final Path file;
   private final ReloadingValue<RevocationLists> lists;
 
   @GuardedBy("this") private List<X509Certificate> issuers;
@@ -34,27 +34,21 @@ final class ReloadingCrls {
   /**
    * Reads the file.
    *
-   * @param file empty if nothing is revoked
    * @param isRequired false for a file that the operator has not named. It may be absent, and is
    *     only a warning if it is unusable. It is loaded as soon as it is usable
    * @param issuers the CAs whose CRLs are accepted
    * @throws IOException if a required file is unusable
    */
-  ReloadingCrls(Optional<Path> file, boolean isRequired, List<X509Certificate> issuers)
-      throws IOException {
+  ReloadingCrls(Path file, boolean isRequired, List<X509Certificate> issuers) throws IOException {
     this.file = file;
     this.issuers = issuers;
     lists =
         new ReloadingValue<>(
-            file.stream().toList(),
-            () ->
-                isRequired
-                    ? RevocationLists.read(file.orElseThrow(), issuers)
-                    : RevocationLists.NONE);
-    if (!isRequired && file.isPresent()) {
+            List.of(file),
+            () -> isRequired ? RevocationLists.read(file, issuers) : RevocationLists.NONE);
+    if (!isRequired) {
       var unused =
-          lists.reloadIfChanged(
-              /* isForced= */ true, () -> reload(file.get(), issuers), this::logError);
+          lists.reloadIfChanged(/* isForced= */ true, () -> reload(issuers), this::logError);
     }
   }
 
@@ -64,13 +58,10 @@ final class ReloadingCrls {
 
   /** Reloads if the file or the issuers changed, and returns whether new CRLs are in force. */
   synchronized boolean reloadIfChanged(List<X509Certificate> currentIssuers) {
-    if (file.isEmpty()) {
-      return false;
-    }
-    logIfOverdue(file.get());
+    logIfOverdue();
     if (!lists.reloadIfChanged(
         !currentIssuers.equals(issuers) || lists.error().isPresent(),
-        () -> reload(file.get(), currentIssuers),
+        () -> reload(currentIssuers),
         this::logError)) {
       return false;
     }
@@ -83,20 +74,20 @@ final class ReloadingCrls {
         "event=tls_revocations_reloaded crl={} revoked={} next_update={} loaded the"
             + " changed CRL file, which is now in force (revoked is the number of certificates"
             + " that it lists)",
-        file.get(),
+        file,
         lists().revokedCount(),
         lists().nextUpdate());
     return true;
   }
 
-  private RevocationLists reload(Path from, List<X509Certificate> trusted) throws IOException {
-    if (lists().isEmpty() && !Files.exists(from)) {
+  private RevocationLists reload(List<X509Certificate> trusted) throws IOException {
+    if (lists().isEmpty() && !Files.exists(file)) {
       return RevocationLists.NONE;
     }
-    RevocationLists loaded = RevocationLists.read(from, trusted);
+    RevocationLists loaded = RevocationLists.read(file, trusted);
     Optional<String> rollback = loaded.findRollback(lists(), trusted);
     if (rollback.isPresent()) {
-      throw new IOException(from + ": " + rollback.get());
+      throw new IOException(file + ": " + rollback.get());
     }
     return loaded;
   }
@@ -115,15 +106,15 @@ final class ReloadingCrls {
   }
 
   private static String unusedMessage(String error) {
-    return "the CRL file beside tls.ca cannot be used, so revoked certificates are accepted: "
+    return "the CRL file beside the CA's file cannot be used, so revoked certificates are accepted: "
         + error
         + "; replace the file with the CA's current CRL, or delete it if the CA has none";
   }
 
-  @GuardedBy("this") private void logIfOverdue(Path from) {
+  @GuardedBy("this") private void logIfOverdue() {
     if (!isOverdueLogged && isOverdue()) {
       isOverdueLogged = true;
-      LOG.warn("event=tls_revocations_overdue {}", overdueMessage(from));
+      LOG.warn("event=tls_revocations_overdue {}", overdueMessage());
     }
   }
 
@@ -131,11 +122,11 @@ final class ReloadingCrls {
     return Instant.now().isAfter(lists().nextUpdate());
   }
 
-  private String overdueMessage(Path from) {
+  private String overdueMessage() {
     return String.format(
         "the CRL in %s was due for an update on %s; it stays in force, but certificates"
             + " revoked after it was issued are still accepted (expected the CA's latest CRL)",
-        from, lists().nextUpdate());
+        file, lists().nextUpdate());
   }
 
   /** Returns the current warnings, including one if the local certificate is revoked. */
@@ -153,7 +144,7 @@ final class ReloadingCrls {
                             + ", stays in force: "
                             + error));
     if (isOverdue()) {
-      file.ifPresent(from -> warnings.add(overdueMessage(from)));
+      warnings.add(overdueMessage());
     }
     if (lists().isRevoked(localCertificate)) {
       warnings.add(

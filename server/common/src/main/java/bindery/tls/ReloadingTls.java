@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds one endpoint's TLS certificate, key, CAs and CRLs, and reloads them when their files
- * change.
+ * change. If the files name no CRL, the {@linkplain TlsFiles#crlOrDefault default} is used whenever
+ * it fits the CA.
  *
  * <p>Handshakes check for changes at most once a second; {@link #reloadIfChanged} checks
  * immediately. Unusable files are logged, and the previous contents stay in force. Open connections
@@ -46,6 +48,7 @@ public final class ReloadingTls {
   private final ReloadingCrls revocations;
   private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
   private final ReloadingValue<TlsMaterial> material;
+  private final AtomicLong crlReloadCount = new AtomicLong();
   private volatile long lastCheckNanos = System.nanoTime();
 
   @GuardedBy("this") private boolean isInvalidLogged;
@@ -56,8 +59,7 @@ public final class ReloadingTls {
       TlsFiles files,
       CertificateNameVerifier localVerifier,
       ValidityPolicy validity,
-      List<CertificateUsage> usages,
-      Optional<Path> defaultCrl)
+      List<CertificateUsage> usages)
       throws IOException {
     this.files = files;
     this.usages = usages;
@@ -67,8 +69,7 @@ public final class ReloadingTls {
             List.of(files.ca(), files.certificate(), files.key()),
             () -> read(files, localVerifier, validity));
     revocations =
-        new ReloadingCrls(
-            files.crl().or(() -> defaultCrl), files.crl().isPresent(), material.get().issuers());
+        new ReloadingCrls(files.crlOrDefault(), files.crl().isPresent(), material.get().issuers());
     keyManager = new ReloadingKeySelector(this, material.get());
   }
 
@@ -89,23 +90,14 @@ public final class ReloadingTls {
   public static ReloadingTls open(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(
-        files, localVerifier, validity, List.of(CertificateUsage.CLIENT), Optional.empty());
+    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.CLIENT));
   }
 
-  /**
-   * Reads the files of a node, which is both a server and a client of the other members. If they
-   * name no CRL, {@code ca.crl} beside the CA's file is used whenever it fits that CA.
-   */
+  /** Reads the files of a node, which is both a server and a client of the other members. */
   public static ReloadingTls openForNode(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(
-        files,
-        localVerifier,
-        validity,
-        List.of(CertificateUsage.values()),
-        Optional.of(files.ca().resolveSibling("ca.crl")));
+    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.values()));
   }
 
   private static TlsMaterial read(
@@ -141,6 +133,11 @@ public final class ReloadingTls {
   /** Returns when the next CRL is due; {@link Instant#MAX} if none is. */
   public Instant crlNextUpdate() {
     return revocations.lists().nextUpdate();
+  }
+
+  /** Returns how often a changed CRL has come into force. */
+  public long crlReloadCount() {
+    return crlReloadCount.get();
   }
 
   TlsMaterial material() {
@@ -217,6 +214,7 @@ public final class ReloadingTls {
           loaded.caCertificates().size());
     }
     if (revocations.reloadIfChanged(material.get().issuers())) {
+      crlReloadCount.incrementAndGet();
       revocationListeners.forEach(Runnable::run);
     }
     logValidityChange();

@@ -46,6 +46,16 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
   }
 
   /**
+   * Returns the named CRL, or else {@code ca.crl} beside the CA's file. A directory can have the
+   * files of several clusters, so the CRL of {@code east-ca.crt} is {@code east-ca.crl}.
+   */
+  public Path crlOrDefault() {
+    String name = ca.getFileName().toString();
+    String prefix = name.endsWith("-ca.crt") ? name.substring(0, name.lastIndexOf('-') + 1) : "";
+    return crl.orElse(ca.resolveSibling(prefix + "ca.crl"));
+  }
+
+  /**
    * Combines three options that must be given together or not at all.
    *
    * @param optionLocation maps an option name to its location, for messages

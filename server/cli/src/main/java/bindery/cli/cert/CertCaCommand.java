@@ -13,8 +13,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "ca",
     description = {
-      "Creates the CA of a cluster. Writes ca.crt (for all nodes and clients), ca.key and the CRL"
-          + " ca.crl (for all nodes)."
+      "Creates the CA of a cluster. Writes ca.key, and for all nodes and clients ca.crt and the CRL"
+          + " ca.crl."
     },
     footer = {"", "Example: bindery cert ca --cluster edge-north"},
     mixinStandardHelpOptions = true)

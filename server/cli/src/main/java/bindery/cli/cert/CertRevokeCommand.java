@@ -93,7 +93,7 @@ final class CertRevokeCommand extends BaseCommand {
     printMessage(
         "Copy "
             + directory.crlFile().getFileName()
-            + " to every node, beside its ca.crt or to the path in tls.crl.");
+            + " to every node, beside its ca.crt or to the path in tls.crl. If you revoked a node, also copy it to the clients.");
     return ExitCode.OK.number();
   }
 

@@ -63,9 +63,7 @@ final class HostArchive {
     add(files.ca(), certificates.caCertificate(), Access.PUBLIC);
     add(files.certificate(), certificates.certificate(name), Access.PUBLIC);
     add(files.key(), certificates.key(name), isOperator ? Access.ROOT : Access.SERVICES);
-    if (files.crl().isPresent()) {
-      add(files.crl().get(), certificates.crl(), Access.PUBLIC);
-    }
+    add(files.crlOrDefault(), certificates.crl(), Access.PUBLIC);
   }
 
   private void add(Path path, CertificateKeeper.Pem pem, Access access) {

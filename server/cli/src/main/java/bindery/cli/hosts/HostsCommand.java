@@ -144,7 +144,7 @@ public final class HostsCommand extends BaseCommand {
 
   /**
    * Returns an error for each revoked certificate. The other hosts get their archives anyway,
-   * because the nodes need the new CRL.
+   * because they need the new CRL.
    */
   private List<String> updateArchives(
       ClusterDescription description, ArchiveDirectory archives, ArchiveDirectory.Run run)

@@ -130,7 +130,8 @@ public final class LocalNodeDefaults {
   }
 
   private static ReloadingTls open(TlsFiles configured, Path file, CommandLine command) {
-    TlsFiles files = configured.withCrl(Optional.empty()); // only nodes check revocations
+    // A running node survives an unusable file in tls.crl, so its commands must too.
+    TlsFiles files = configured.withCrl(Optional.empty());
     List<String> problems = files.problems(name -> file + ": tls." + name, ValidityPolicy.REJECT);
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(command, problems);
