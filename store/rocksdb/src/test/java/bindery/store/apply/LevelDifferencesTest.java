@@ -10,6 +10,7 @@ import bindery.log.v1.Alive;
 import bindery.log.v1.Guest;
 import bindery.log.v1.Item;
 import bindery.log.v1.Lease.EndReason;
+import bindery.log.v1.LeasePeriod;
 import bindery.store.StoreView;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,6 +88,26 @@ final class LevelDifferencesTest {
 
       assertThat(hosts.onHold()).isEqualTo(kept);
       assertThat(hosts.served()).hasSize(kept);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"11,EXPIRED", "12,SWEPT"})
+  void expiryBetweenAResyncAndItsSweep_isInDoubtFromLevel12(int level, LeasePeriod.Reason end) {
+    try (TwoHosts hosts = atLevel(level)) {
+      hosts.store.setNow(GRANTED + 995);
+      hosts.owner.send(ApplyFixture.BEGIN_SYNC);
+      hosts.owner.send(put(3, GRANTED + 995));
+      hosts.owner.send(ApplyFixture.END_SYNC);
+      hosts.store.setNow(GRANTED + 1_005);
+
+      hosts.store.stepAll();
+
+      try (StoreView view = hosts.store.view()) {
+        assertThat(view.timeline(lease(0).prefix(), 0, view.clusterTime().second()).periods())
+            .singleElement()
+            .satisfies(period -> assertThat(period.end()).isEqualTo(end));
+      }
     }
   }
 
