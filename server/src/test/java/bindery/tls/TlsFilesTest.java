@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the validation errors for local TLS files, and reloading when they change. */
@@ -255,6 +256,19 @@ final class TlsFilesTest {
   private ReloadingTls openNodeWithoutCrlOption() throws IOException {
     return ReloadingTls.openForNode(
         edge.node("n1", "127.0.0.1"), CertificateNameVerifier.ANY, ValidityPolicy.WARN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "ca.crt, ca.crl",
+    "west-ca.crt, west-ca.crl",
+    "west.v2.pem, west.v2.crl",
+    "ca, ca.crl"
+  })
+  void defaultCrl_hasTheNameOfTheCa(String ca, String crl) {
+    TlsFiles files = new TlsFiles(Path.of("tls", ca), Path.of("a.crt"), Path.of("a.key"));
+
+    assertThat(files.crlOrDefault()).isEqualTo(Path.of("tls", crl));
   }
 
   @Test

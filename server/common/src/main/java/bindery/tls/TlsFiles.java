@@ -46,13 +46,12 @@ public record TlsFiles(Path ca, Path certificate, Path key, Optional<Path> crl) 
   }
 
   /**
-   * Returns the named CRL, or else {@code ca.crl} beside the CA's file. A directory can have the
-   * files of several clusters, so the CRL of {@code east-ca.crt} is {@code east-ca.crl}.
+   * Returns the named CRL, or else the CA's file with the extension {@code .crl}. So one directory
+   * can have the files of several clusters.
    */
   public Path crlOrDefault() {
-    String name = ca.getFileName().toString();
-    String prefix = name.endsWith("-ca.crt") ? name.substring(0, name.lastIndexOf('-') + 1) : "";
-    return crl.orElse(ca.resolveSibling(prefix + "ca.crl"));
+    String name = ca.getFileName().toString().replaceFirst("\\.[^.]*$", "");
+    return crl.orElse(ca.resolveSibling(name + ".crl"));
   }
 
   /**

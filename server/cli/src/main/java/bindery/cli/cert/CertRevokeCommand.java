@@ -27,7 +27,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Revokes all certificates issued so far for the given names, by adding them to the"
           + " local CRL file, ca.crl. Nodes that have a copy of this file refuse them and close"
-          + " their connections, without a restart. Certificates issued later are not affected."
+          + " their connections, without a restart. Clients with a copy refuse a revoked node."
+          + " Certificates issued later are not affected."
     },
     footer = {
       "",
@@ -93,7 +94,7 @@ final class CertRevokeCommand extends BaseCommand {
     printMessage(
         "Copy "
             + directory.crlFile().getFileName()
-            + " to every node, beside its ca.crt or to the path in tls.crl. If you revoked a node, also copy it to the clients.");
+            + " to every node, beside its ca.crt or to the path in tls.crl. If you revoked a node, also copy it to the clients; see docs/reference/secure.md#revoke-a-certificate");
     return ExitCode.OK.number();
   }
 

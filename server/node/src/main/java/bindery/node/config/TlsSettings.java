@@ -38,8 +38,8 @@ public final class TlsSettings {
           "/etc/bindery/tls/ca.crl",
           "Certificate revocation list (X.509 CRL, PEM), written by bindery cert ca and bindery"
               + " cert revoke. For several CAs, concatenate their CRLs. Revoked certificates are"
-              + " refused, even on open connections. If unset, ca.crl in the directory of tls.ca"
-              + " is used if it fits that CA.");
+              + " refused, even on open connections. If unset, the file of tls.ca with the"
+              + " extension .crl is used if it fits.");
 
   private TlsSettings() {}
 }
