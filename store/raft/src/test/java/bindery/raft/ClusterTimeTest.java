@@ -18,7 +18,6 @@ import bindery.raft.propose.ProposalDispatcher;
 import bindery.raft.ratis.LocalLogAppender;
 import bindery.raft.ratis.RatisServer;
 import bindery.store.BindingStore;
-import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -181,7 +180,7 @@ class ClusterTimeTest {
     CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
     proposer.appendForwarded(
         ProposeRequest.newBuilder()
-            .setClient(ByteString.copyFrom(new byte[16]))
+            .setClient(ProposalSender.newClientId())
             .setCall(1)
             .setCommand(TestCluster.barrier().toByteString())
             .build(),

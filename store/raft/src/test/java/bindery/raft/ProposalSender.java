@@ -15,14 +15,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Forwards barriers to a member on one stream, one at a time and without retries. */
 public final class ProposalSender implements ClientResponseObserver<ProposeRequest, ProposeReply> {
-  private final ByteString clientId =
-      ByteString.copyFrom(ClientId.randomId().toByteString().toByteArray());
+  private final ByteString clientId = newClientId();
   private final BlockingQueue<String> results = new LinkedBlockingQueue<>();
   private @Nullable ClientCallStreamObserver<ProposeRequest> requests;
   private long calls;
 
   public ProposalSender(PeerClient client) {
     client.propose(this);
+  }
+
+  /** Returns an ID for a forwarded proposal. Ratis reserves the ID that consists of zeros. */
+  public static ByteString newClientId() {
+    return ByteString.copyFrom(ClientId.randomId().toByteString().toByteArray());
   }
 
   /** Returns the name of the outcome, or the error that has closed the stream. */

@@ -12,13 +12,13 @@ import bindery.log.v1.SetCluster;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.peer.v1.ProposeRequest;
+import bindery.raft.ProposalSender;
 import bindery.raft.TestCluster;
 import bindery.raft.model.Leadership;
 import bindery.raft.model.ProposalException;
 import bindery.raft.model.ProposalPriority;
 import bindery.raft.peer.Peers;
 import bindery.store.row.Schema;
-import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -210,7 +210,7 @@ final class ProposalDispatcherTest implements Leadership {
     CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
     dispatcher.appendForwarded(
         ProposeRequest.newBuilder()
-            .setClient(ByteString.copyFrom(new byte[16]))
+            .setClient(ProposalSender.newClientId())
             .setCall(call)
             .setCommand(command.toByteString())
             .build(),
