@@ -22,11 +22,6 @@ public final class PrefixCover {
     }
   }
 
-  /** Returns whether the set is empty. */
-  public boolean isEmpty() {
-    return outermost.isEmpty();
-  }
-
   /** Returns a prefix that contains the given one or lies within it, or null. */
   public @Nullable Ipv6Prefix overlapping(Ipv6Prefix prefix) {
     Ipv6Prefix before = outermost.floor(prefix);

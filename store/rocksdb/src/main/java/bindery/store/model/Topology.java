@@ -12,6 +12,7 @@ import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,9 @@ public final class Topology {
   private Topology(List<Link> links) {
     this.links = links;
   }
+
+  /** A pool, an on-link prefix, or an alias as a /128, with its link. */
+  public record LinkRange(Link link, Ipv6Prefix prefix, boolean isPool) {}
 
   private static final class NameIndex {
     private final Map<String, Link> byName = new HashMap<>();
@@ -62,13 +67,17 @@ public final class Topology {
   private static final class RangeIndex {
     private final PrefixTable<Link> prefixes = new PrefixTable<>();
     private final PrefixTable<Link> pools = new PrefixTable<>();
+    private final List<LinkRange> all = new ArrayList<>();
 
     private RangeIndex(List<Link> links) {
       for (Link link : links) {
-        link.getPrefixesList().forEach(prefix -> prefixes.add(of(prefix), link));
-        link.getPoolsList().forEach(pool -> pools.add(of(pool), link));
-        link.getAliasesList().forEach(alias -> prefixes.add(host(of(alias)), link));
+        forEachRange(link, this::add);
       }
+    }
+
+    private void add(LinkRange range) {
+      (range.isPool() ? pools : prefixes).add(range.prefix(), range.link());
+      all.add(range);
     }
   }
 
@@ -107,10 +116,26 @@ public final class Topology {
   /** Returns the prefixes, pools and aliases of a link, each alias as a /128. */
   public static List<Ipv6Prefix> rangesOf(Link link) {
     List<Ipv6Prefix> all = new ArrayList<>();
-    link.getPrefixesList().forEach(prefix -> all.add(of(prefix)));
-    link.getPoolsList().forEach(pool -> all.add(of(pool)));
-    link.getAliasesList().forEach(alias -> all.add(host(of(alias))));
+    forEachRange(link, range -> all.add(range.prefix()));
     return all;
+  }
+
+  /** Parses the prefixes, pools and aliases of a link, in that order. */
+  public static void forEachRange(Link link, Consumer<LinkRange> consumer) {
+    for (int i = 0; i < link.getPrefixesCount(); i++) {
+      consumer.accept(new LinkRange(link, of(link.getPrefixes(i)), false));
+    }
+    for (int i = 0; i < link.getPoolsCount(); i++) {
+      consumer.accept(new LinkRange(link, of(link.getPools(i)), true));
+    }
+    for (int i = 0; i < link.getAliasesCount(); i++) {
+      consumer.accept(new LinkRange(link, host(of(link.getAliases(i))), false));
+    }
+  }
+
+  /** Returns the ranges of all links. They are parsed only once. */
+  public List<LinkRange> allRanges() {
+    return Collections.unmodifiableList(ranges().all);
   }
 
   /** Returns true if the link exists and one of its {@link #rangesOf ranges} contains this one. */

@@ -1,6 +1,5 @@
 package bindery.store.apply.job;
 
-import bindery.log.v1.Link;
 import bindery.store.apply.job.LinkPartIndex.Search;
 import bindery.store.model.Topology;
 import java.util.ArrayList;
@@ -101,11 +100,9 @@ final class LinkDiff {
   }
 
   private static void addRepeatedRanges(Topology topology, LinkPartIndex index) {
-    for (Link link : topology.links()) {
-      for (LinkPart.Range range : LinkPart.rangesOf(link)) {
-        if (topology.isOnSeveralLinks(range.prefix(), range.isPool())) {
-          index.add(ANY_LINK, range);
-        }
+    for (Topology.LinkRange range : topology.allRanges()) {
+      if (topology.isOnSeveralLinks(range.prefix(), range.isPool())) {
+        index.add(ANY_LINK, new LinkPart.Range(range));
       }
     }
   }

@@ -14,7 +14,11 @@ import java.util.Set;
 /** Describes one part of a link's definition by which {@code LinkResolver} can select the link. */
 sealed interface LinkPart {
   /** A pool, an on-link prefix, or an alias as a /128. */
-  record Range(Ipv6Prefix prefix, boolean isPool) implements LinkPart {}
+  record Range(Ipv6Prefix prefix, boolean isPool) implements LinkPart {
+    Range(Topology.LinkRange range) {
+      this(range.prefix(), range.isPool());
+    }
+  }
 
   record Subnet(SourceSubnet id) implements LinkPart {}
 
@@ -28,25 +32,11 @@ sealed interface LinkPart {
     Link link = topology.byId(id).orElse(null);
     if (link != null) {
       parts.add(new Name(link.getName()));
-      parts.addAll(rangesOf(link));
+      Topology.forEachRange(link, range -> parts.add(new Range(range)));
       link.getSubnetsList().forEach(subnet -> parts.add(new Subnet(subnet)));
       link.getInterfaceIdsList().forEach(port -> parts.add(new InterfaceId(port)));
     }
     return parts;
-  }
-
-  static List<Range> rangesOf(Link link) {
-    List<Range> ranges = new ArrayList<>();
-    for (int i = 0; i < link.getPrefixesCount(); i++) {
-      ranges.add(new Range(Topology.of(link.getPrefixes(i)), false));
-    }
-    for (int i = 0; i < link.getPoolsCount(); i++) {
-      ranges.add(new Range(Topology.of(link.getPools(i)), true));
-    }
-    for (int i = 0; i < link.getAliasesCount(); i++) {
-      ranges.add(new Range(Topology.host(Topology.of(link.getAliases(i))), false));
-    }
-    return ranges;
   }
 
   /** Converts a link's outliers to parts, so that they can be compared with other links' parts. */

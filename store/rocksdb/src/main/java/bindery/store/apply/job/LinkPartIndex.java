@@ -80,9 +80,14 @@ final class LinkPartIndex {
         }
       }
     }
-    PrefixCover cover = new PrefixCover(ranges);
+    if (!ranges.isEmpty()) {
+      index.addOverlapping(topology, new PrefixCover(ranges), includesRange);
+    }
     boolean anything = searches.stream().anyMatch(Search::anything);
     boolean anyInterfaceId = searches.stream().anyMatch(Search::anyInterfaceId);
+    if (!anything && !anyInterfaceId && subnets.isEmpty()) {
+      return index;
+    }
     for (Link link : topology.links()) {
       int id = link.getId();
       if (anything) {
@@ -96,15 +101,20 @@ final class LinkPartIndex {
           index.add(id, new LinkPart.Subnet(link.getSubnets(i)));
         }
       }
-      if (!cover.isEmpty()) {
-        for (LinkPart.Range range : LinkPart.rangesOf(link)) {
-          if (cover.overlapping(range.prefix()) != null && includesRange.test(range)) {
-            index.add(id, range);
-          }
+    }
+    return index;
+  }
+
+  private void addOverlapping(
+      Topology topology, PrefixCover cover, Predicate<LinkPart.Range> includesRange) {
+    for (Topology.LinkRange candidate : topology.allRanges()) {
+      if (cover.overlapping(candidate.prefix()) != null) {
+        LinkPart.Range range = new LinkPart.Range(candidate);
+        if (includesRange.test(range)) {
+          add(candidate.link().getId(), range);
         }
       }
     }
-    return index;
   }
 
   /** Returns the links that have a part which matches one of these, in ascending order. */
