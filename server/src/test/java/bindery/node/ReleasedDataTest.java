@@ -113,9 +113,15 @@ final class ReleasedDataTest {
     CommandOutput restored =
         runProgram("snapshot", "restore", snapshot, "--data", data, "--node", "n1");
     assertThat(restored.out().lines()).containsAll(recorded);
-    NodeContent reference = NodeContent.load(released.file("snapshot.reference.gz"));
+    // A backup can be older than the last count of a hold, which the new leader soon repeats.
+    NodeContent reference =
+        NodeContent.load(released.file("snapshot.reference.gz"))
+            .withHoldCountsOf(NodeContent.load(released.file("data.reference.gz")));
     try (RunningNode node = startNode()) {
       finalizeUpgrade(node);
+      try (NodeContentReader reader = new NodeContentReader(node.api())) {
+        await().untilAsserted(() -> assertThat(reader.holds()).isEqualTo(reference.holds()));
+      }
       NodeContent actual = read(node, released, reference);
       if (released.level() >= FIRST_LEVEL_WITH_TIMELINE) {
         assertEqualContent(actual, reference);

@@ -82,6 +82,21 @@ public record NodeContent(
     }
   }
 
+  /** Returns this content with the counts that the same holds have in later content. */
+  public NodeContent withHoldCountsOf(NodeContent later) {
+    List<JobStatus> recounted = new ArrayList<>();
+    for (JobStatus hold : holds) {
+      JobStatus counted =
+          later.holds().stream()
+              .filter(each -> each.getSource().equals(hold.getSource()))
+              .findFirst()
+              .orElseThrow();
+      recounted.add(
+          hold.toBuilder().setLive(counted.getLive()).setGoing(counted.getGoing()).build());
+    }
+    return new NodeContent(settings, links, sources, recounted, leases, histories);
+  }
+
   /** Returns the lines of the settings, links, sources, holds and leases. */
   public List<String> linesWithoutHistory() {
     List<String> lines = new ArrayList<>();

@@ -92,9 +92,14 @@ public final class NodeContentReader implements AutoCloseable {
             .listLinks(ListLinksRequest.getDefaultInstance())
             .getLinksList(),
         status.getSourcesList().stream().map(NodeContentReader::storedFields).toList(),
-        status.getJobsList().stream().map(NodeContentReader::withoutProgress).toList(),
+        holdsOf(status),
         leases,
         known.stream().map(address -> history(address, historyEnd)).toList());
+  }
+
+  /** Waits for the node's other jobs, and returns the sweeps that are on hold. */
+  public List<JobStatus> holds() {
+    return holdsOf(awaitJobs());
   }
 
   /** Verifies the node's rows and indexes, and returns the faults. */
@@ -145,8 +150,10 @@ public final class NodeContentReader implements AutoCloseable {
     return stored.build();
   }
 
-  private static JobStatus withoutProgress(JobStatus job) {
-    return job.toBuilder().clearId().clearVisited().clearChanged().build();
+  private static List<JobStatus> holdsOf(StatusResponse status) {
+    return status.getJobsList().stream()
+        .map(job -> job.toBuilder().clearId().clearVisited().clearChanged().build())
+        .toList();
   }
 
   /** Confirms the time since the recording, by which the lifetimes would otherwise be longer. */
