@@ -18,6 +18,7 @@ import bindery.raft.propose.ProposalDispatcher;
 import bindery.raft.ratis.LocalLogAppender;
 import bindery.raft.ratis.RatisServer;
 import bindery.store.BindingStore;
+import com.google.protobuf.ByteString;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how cluster time follows the members' clocks. */
 class ClusterTimeTest {
+  private static final ByteString FORWARDING_CLIENT = ProposalSender.newClientId();
   private static final long HOUR = Duration.ofHours(1).toMillis();
   // The skew of the good clocks, and the error of a reading: half of the longest round trip.
   private static final long SKEW = 300;
@@ -180,7 +182,7 @@ class ClusterTimeTest {
     CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
     proposer.appendForwarded(
         ProposeRequest.newBuilder()
-            .setClient(ProposalSender.newClientId())
+            .setClient(FORWARDING_CLIENT)
             .setCall(1)
             .setCommand(TestCluster.barrier().toByteString())
             .build(),

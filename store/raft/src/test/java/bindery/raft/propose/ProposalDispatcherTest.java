@@ -19,6 +19,7 @@ import bindery.raft.model.ProposalException;
 import bindery.raft.model.ProposalPriority;
 import bindery.raft.peer.Peers;
 import bindery.store.row.Schema;
+import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ final class ProposalDispatcherTest implements Leadership {
   private final Set<Long> applied = new HashSet<>();
   private final Set<Long> maybeLogged = new HashSet<>();
   private final List<CompletableFuture<Result>> results = new ArrayList<>();
+  private final ByteString forwardingClient = ProposalSender.newClientId();
   private final ProposalDispatcher dispatcher;
   private long nanos;
   private long followerIndex;
@@ -210,7 +212,7 @@ final class ProposalDispatcherTest implements Leadership {
     CompletableFuture<ProposeReply> reply = new CompletableFuture<>();
     dispatcher.appendForwarded(
         ProposeRequest.newBuilder()
-            .setClient(ProposalSender.newClientId())
+            .setClient(forwardingClient)
             .setCall(call)
             .setCommand(command.toByteString())
             .build(),
