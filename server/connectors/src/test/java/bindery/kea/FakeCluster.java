@@ -1,5 +1,7 @@
 package bindery.kea;
 
+import static org.awaitility.Awaitility.await;
+
 import bindery.model.HostPort;
 import bindery.v1.Ack;
 import bindery.v1.AdminGrpc;
@@ -41,6 +43,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -199,6 +202,19 @@ public final class FakeCluster implements AutoCloseable {
     while (!acks.isEmpty()) {
       acks.remove().run();
     }
+  }
+
+  /**
+   * Resumes the acknowledgements in a later second than that in which the first resync began.
+   *
+   * @return that later second, since 1970
+   */
+  public long resumeAcksAfterResyncBegan() {
+    await().until(() -> syncs() > 0);
+    long began = Instant.now().getEpochSecond();
+    long resumed = await().until(() -> Instant.now().getEpochSecond(), second -> second > began);
+    resumeAcks();
+    return resumed;
   }
 
   /** Drops the connection instead of acknowledging the next rejection. */

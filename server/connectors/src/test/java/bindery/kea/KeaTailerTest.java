@@ -397,6 +397,18 @@ final class KeaTailerTest extends TailerTestBase {
   }
 
   @Test
+  void run_timeOfTheResync_isNotConfirmed() {
+    kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
+    cluster.pauseAcks();
+    var unused = start();
+
+    long resumed = cluster.resumeAcksAfterResyncBegan();
+
+    await().until(() -> !cluster.coverage().isEmpty());
+    assertThat(cluster.coverage()).allMatch(times -> times.getSince() >= resumed);
+  }
+
+  @Test
   void idleTailer_thatCannotConfirmHistory_stillSendsItsClock() {
     var unused = new RunningTailer(options(false)).awaitCaughtUp();
     long idleSince = System.currentTimeMillis();

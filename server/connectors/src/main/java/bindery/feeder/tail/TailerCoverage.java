@@ -44,9 +44,16 @@ final class TailerCoverage {
 
   /** Call this after the files were opened. */
   void onResyncBegun() {
-    since = clock.instant();
     lastEndOfFile = Instant.EPOCH;
     reported = Instant.EPOCH;
+  }
+
+  /**
+   * Starts the confirmed time. The resync itself is not confirmed: a lease that was released in the
+   * gap may have expired meanwhile, and its sweep then records an ordinary expiry.
+   */
+  void onResyncEnded() {
+    since = clock.instant();
   }
 
   /** Notes the time before a read, because the process may be frozen after it. */

@@ -423,6 +423,7 @@ final class TailerSession {
     hasFailedRow = !isComplete;
     rejectedBefore = tracker.counts().rejected();
     resyncDelay = Duration.ZERO;
+    coverage.onResyncEnded();
     enter(Phase.TAILING);
     boolean hasNewFailure = failedRows.endResync(isComplete);
     reporter.accept(

@@ -31,7 +31,7 @@ final class TailerCoverageTest {
 
   @Test
   void takeDue_frozenAfterRead_confirmsOnlyTheTimeBeforeIt() {
-    coverage.onResyncBegun();
+    coverage.onResyncEnded();
     now += 10;
     coverage.beforeRead();
     assertThat(coverage.takeDue()).isEmpty();
@@ -61,7 +61,7 @@ final class TailerCoverageTest {
 
   @Test
   void takeDue_withPartner_omitsTheTimeInWhichTheServerWasStopped() {
-    coverage.onResyncBegun();
+    coverage.onResyncEnded();
     setUptime(-900, -500);
     assertThat(confirmAt(10)).containsExactly(0L, 0L);
     setUptime(-900, 15);
@@ -83,7 +83,7 @@ final class TailerCoverageTest {
 
   @Test
   void takeDue_afterPartnerIsRemoved_confirmsOnlyLaterTimes() {
-    coverage.onResyncBegun();
+    coverage.onResyncEnded();
     setUptime(-900, 5);
     assertThat(confirmAt(10)).containsExactly(0L, 5L);
 

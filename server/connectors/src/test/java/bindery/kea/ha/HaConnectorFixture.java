@@ -134,9 +134,14 @@ public final class HaConnectorFixture implements AutoCloseable {
         Set.of());
   }
 
+  /** Starts a connector, without waiting for its first reconciliation. */
+  public void startConnector(List<URI> keaUrls) throws IOException {
+    connect(keaUrls, LONG_INTERVAL, Optional.empty());
+  }
+
   /** Starts a connector and waits for its first reconciliation. */
   public void connectAndReconcile(List<URI> keaUrls) throws IOException {
-    connect(keaUrls, LONG_INTERVAL, Optional.empty());
+    startConnector(keaUrls);
     awaitNoGap();
   }
 

@@ -10,8 +10,8 @@ import java.time.InstantSource;
 
 /**
  * Confirms to the cluster for which time the connector has received all of Kea's updates: from the
- * reconciliation that repaired the last gap, to the last poll that found no restart or other
- * change. Not thread-safe.
+ * end of the reconciliation that repaired the last gap, to the last poll that found no restart or
+ * other change. Not thread-safe.
  */
 public final class CoverageSender {
   // Allows for an update that Kea has not sent yet.
@@ -38,15 +38,15 @@ public final class CoverageSender {
     this.keaClock = keaClock;
   }
 
-  /** Returns Kea's time. Read it before a poll or a reconciliation. */
+  /** Returns Kea's time. Read it before a poll. */
   public Instant now() {
     return keaClock.instant();
   }
 
-  /** Notes a complete reconciliation, with the time and the gap's cause count at its start. */
-  public void onReconciled(Instant start, long causeCountAtStart) {
+  /** Notes the end of a complete reconciliation, with the gap's cause count at its start. */
+  public void onReconciled(long causeCountAtStart) {
     if (!isUnbroken()) {
-      since = start;
+      since = now();
       causeCount = causeCountAtStart;
     }
   }

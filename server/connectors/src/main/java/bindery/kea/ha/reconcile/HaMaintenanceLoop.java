@@ -187,7 +187,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private boolean reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = scheduler.nanoTime();
     long causeCount = gaps.causeCount();
-    Instant startTime = coverage.now();
     Optional<KeaReconciler.Outcome> outcome;
     long now;
     isRunning = true;
@@ -212,7 +211,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     switch (outcome.get()) {
       case WHOLE -> {
         gaps.closeIfReconciled(causeCount);
-        coverage.onReconciled(startTime, causeCount);
+        coverage.onReconciled(causeCount);
         followUp.onReconciled(gaps.currentGap().isPresent());
         lastSuccessNanos = now;
         retryDelay = RETRY_DELAY_MIN;

@@ -31,6 +31,19 @@ final class CoverageSenderTest {
     }
   }
 
+  @Test
+  void reconciliationAfterGap_isInNoConfirmedTime(@TempDir Path directory) throws Exception {
+    try (FakeKeaHaServer kea = new FakeKeaHaServer();
+        HaConnectorFixture fixture = new HaConnectorFixture(directory)) {
+      fixture.cluster().pauseAcks();
+      fixture.startConnector(List.of(kea.uri()));
+
+      long resumed = fixture.cluster().resumeAcksAfterResyncBegan();
+
+      assertThat(awaitCoverageAfter(fixture, resumed).getSince()).isGreaterThanOrEqualTo(resumed);
+    }
+  }
+
   private static Coverage awaitCoverageAfter(HaConnectorFixture fixture, long second) {
     return await()
         .atMost(HaConnectorFixture.TIMEOUT)
