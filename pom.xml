@@ -49,7 +49,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed timestamp makes the archives reproducible. -->
-    <project.build.outputTimestamp>2027-01-05T00:00:00Z</project.build.outputTimestamp>
+    <project.build.outputTimestamp>2027-01-09T00:00:00Z</project.build.outputTimestamp>
 
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
