@@ -300,6 +300,7 @@ final class RunningFeederTest {
       throws Exception {
     Path original = leaseFile("first", 3);
     Feeder first = new Feeder("live", original, 1).awaitOutput("resynced", 1);
+    awaitConfirmed(Instant.now()); // the last second of the resync is unknown
     Path leases = leaseFile("second", 3);
     new Feeder("live", leases, 1).awaitOutput("resynced", 1).stop();
     Instant besideGuest = Instant.now();
