@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,9 @@ public enum RatisInternals {
   SEGMENT_CONTAINS("server.raftlog.segmented.LogSegment", "containsIndex", List.of(long.class)),
   SEGMENT_FILE("server.raftlog.segmented.LogSegment", "getFile", List.of()),
   SEGMENT_EVICT("server.raftlog.segmented.LogSegment", "evictCache", List.of()),
+
+  SERVER_STATE("server.impl.RaftServerImpl", "state"),
+  SET_CONFIGURATION("server.impl.ServerState", "setRaftConf", List.of(RaftConfiguration.class)),
 
   SERVER_ROLE("server.impl.RaftServerImpl", "role"),
   ELECTION_TIMER("server.impl.RoleInfo", "getFollowerState", List.of()),
