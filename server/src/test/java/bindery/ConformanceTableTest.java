@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  */
 final class ConformanceTableTest {
   private static final Pattern ROW =
-      Pattern.compile("\\| ([A-Z]-\\d\\d(?:, [A-Z]-\\d\\d)*) \\| (.+) \\|(.+)\\| (.+) \\|");
+      Pattern.compile("\\| ([A-Z]-\\d{2,3}(?:, [A-Z]-\\d{2,3})*) \\| (.+) \\|(.+)\\| (.+) \\|");
   private static final Pattern GUARANTEE =
       Pattern.compile("\\| (P-\\d\\d) \\| [^|]+ \\| ([^|]+) \\|");
   private static final Pattern TEST_REFERENCE = Pattern.compile("`(\\w+)(?:\\.(\\w+))?`");
@@ -75,7 +75,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 30),
-                ids("E", 1, 98))
+                ids("E", 1, 109))
             .flatMap(stream -> stream)
             .toList();
 

@@ -60,7 +60,7 @@ final class BackgroundTasksTest {
       Set.of(
           """
           membership admission-heartbeats heartbeats disk-health metadata-repair join-marker
-          checkpoint-marker
+          unsaved-term checkpoint-marker
           removal-check checkpoint-expiry checkpoint-install checkpoint-cleanup
           read-barrier clock-skew divergence connection-stall local-stall follower-stall partition
           bootstrap snapshot jobs

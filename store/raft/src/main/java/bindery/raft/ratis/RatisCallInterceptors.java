@@ -23,7 +23,8 @@ final class RatisCallInterceptors {
 
   /** Must be called before the server starts, when it has no client yet. */
   @SuppressWarnings("unchecked") // the declared type of the field
-  static void install(RaftServer server, PeerSecurity security, DirectoryGate gate) {
+  static void install(
+      RaftServer server, PeerSecurity security, DirectoryGate gate, VoteSync votes) {
     PeerProxyMap<?> clients = ((GrpcServicesImpl) server.getServerRpc()).getProxies();
     var factory = (CheckedFunction<RaftPeer, Object, IOException>) CLIENT_FACTORY.read(clients);
     CheckedFunction<RaftPeer, Object, IOException> intercepting =
@@ -33,6 +34,7 @@ final class RatisCallInterceptors {
               .revocationChecks(RatisTransport.channelsOf(client)::dropConnections)
               .forEach(check -> intercept(client, check));
           intercept(client, gate.forCallsTo(member.getId().toString()));
+          intercept(client, votes);
           return client;
         };
     CLIENT_FACTORY.write(clients, intercepting);

@@ -34,6 +34,8 @@ public enum RatisInternals {
   SERVER_ROLE("server.impl.RaftServerImpl", "role"),
   ELECTION_TIMER("server.impl.RoleInfo", "getFollowerState", List.of()),
   ELECTION_TIMER_STOPPED("server.impl.FollowerState", "stopped"),
+  ELECTION("server.impl.RoleInfo", "leaderElection"),
+  ELECTION_STOPPED("server.impl.LeaderElection", "stopped"),
   FOLLOWER_CATCH_UP("server.impl.FollowerInfoImpl", "catchUp", List.of()),
 
   CLIENT_EVENT_LOOP("grpc.server.GrpcServicesImpl", "clientWorkers"),
