@@ -25,10 +25,11 @@ import org.slf4j.LoggerFactory;
  * change. If the files name no CRL, the {@linkplain TlsFiles#crlOrDefault default} is used whenever
  * it fits the CA.
  *
- * <p>Handshakes check for changes at most once a second; {@link #reloadIfChanged} checks
- * immediately. Unusable files are logged, and the previous contents stay in force. Open connections
- * are unaffected unless the peer's certificate is revoked; see {@link #addRevocationListener}.
- * Thread-safe, and needs no closing.
+ * <p>A client's handshakes check for changes at most once a second. A node's handshakes never do,
+ * because a slow disk would block its event loops; the node calls {@link #reloadIfChanged}
+ * periodically. Unusable files are logged, and the previous contents stay in force. Open
+ * connections are unaffected unless the peer's certificate is revoked; see {@link
+ * #addRevocationListener}. Thread-safe, and needs no closing.
  *
  * <p>gRPC, Ratis and Netty all use the JDK's TLS, which validates every chain. This one class can
  * then reload the certificates of all ports. OpenSSL needs less CPU time, but caches keys by alias
@@ -44,6 +45,7 @@ public final class ReloadingTls {
   private final TlsFiles files;
   private final CertificateNameVerifier localVerifier;
   private final List<CertificateUsage> usages;
+  private final boolean isPolled;
   private final ReloadingKeySelector keyManager;
   private final ReloadingCrls revocations;
   private final List<Runnable> revocationListeners = new CopyOnWriteArrayList<>();
@@ -59,10 +61,12 @@ public final class ReloadingTls {
       TlsFiles files,
       CertificateNameVerifier localVerifier,
       ValidityPolicy validity,
-      List<CertificateUsage> usages)
+      List<CertificateUsage> usages,
+      boolean isPolled)
       throws IOException {
     this.files = files;
     this.usages = usages;
+    this.isPolled = isPolled;
     this.localVerifier = localVerifier;
     material =
         new ReloadingValue<>(
@@ -90,14 +94,19 @@ public final class ReloadingTls {
   public static ReloadingTls open(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.CLIENT));
+    return new ReloadingTls(
+        files, localVerifier, validity, List.of(CertificateUsage.CLIENT), /* isPolled= */ false);
   }
 
-  /** Reads the files of a node, which is both a server and a client of the other members. */
+  /**
+   * Reads the files of a node, which is both a server and a client of the other members. Only
+   * {@link #reloadIfChanged} reads them again.
+   */
   public static ReloadingTls openForNode(
       TlsFiles files, CertificateNameVerifier localVerifier, ValidityPolicy validity)
       throws IOException {
-    return new ReloadingTls(files, localVerifier, validity, List.of(CertificateUsage.values()));
+    return new ReloadingTls(
+        files, localVerifier, validity, List.of(CertificateUsage.values()), /* isPolled= */ true);
   }
 
   private static TlsMaterial read(
@@ -167,7 +176,11 @@ public final class ReloadingTls {
     }
   }
 
-  /** Registers a listener that closes revoked connections after a CRL reload. It must not block. */
+  /**
+   * Registers a listener that closes revoked connections after a CRL reload. It must not block, and
+   * can run on several threads at once. It must check each connection on that connection's event
+   * loop, because {@code SSLEngine.getSession} waits for the lock that a handshake holds.
+   */
   public void addRevocationListener(Runnable listener) {
     revocationListeners.add(listener);
   }
@@ -191,14 +204,23 @@ public final class ReloadingTls {
         this, true, CertificateNameVerifier.ANY, (peerAddress, reason) -> {});
   }
 
-  /** Calls {@link #reloadIfChanged} unless it ran within the last second. */
+  /** Calls {@link #reloadIfChanged} unless it ran within the last second, or this is a node. */
   public void reloadIfDue() {
-    if (System.nanoTime() - lastCheckNanos >= CHECK_INTERVAL_NANOS) {
+    if (!isPolled && System.nanoTime() - lastCheckNanos >= CHECK_INTERVAL_NANOS) {
       reloadIfChanged();
     }
   }
 
-  public synchronized void reloadIfChanged() {
+  /** Reloads the files that have changed, and then calls the listeners if the CRL is new. */
+  public void reloadIfChanged() {
+    // Outside the lock, for which a client's handshake waits while it holds its engine's lock.
+    if (reloadChangedFiles()) {
+      revocationListeners.forEach(Runnable::run);
+    }
+  }
+
+  /** Returns whether a new CRL is in force. */
+  private synchronized boolean reloadChangedFiles() {
     lastCheckNanos = System.nanoTime();
     if (material.reloadIfChanged(/* isForced= */ false, this::reload, this::logError)) {
       TlsMaterial loaded = material.get();
@@ -213,11 +235,12 @@ public final class ReloadingTls {
           loaded.expiry(),
           loaded.caCertificates().size());
     }
-    if (revocations.reloadIfChanged(material.get().issuers())) {
+    boolean isCrlNew = revocations.reloadIfChanged(material.get().issuers());
+    if (isCrlNew) {
       crlReloadCount.incrementAndGet();
-      revocationListeners.forEach(Runnable::run);
     }
     logValidityChange();
+    return isCrlNew;
   }
 
   /**

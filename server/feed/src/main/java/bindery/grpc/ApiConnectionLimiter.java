@@ -69,8 +69,16 @@ final class ApiConnectionLimiter {
     return true;
   }
 
-  void forEach(Consumer<Channel> action) {
-    channels.forEach(action);
+  /**
+   * Queues an action on each connection's event loop. Skips a new connection that has no event loop
+   * yet, and so has read nothing.
+   */
+  void forEachOnEventLoop(Consumer<Channel> action) {
+    for (Channel channel : channels) {
+      if (channel.isRegistered()) {
+        channel.eventLoop().execute(() -> action.accept(channel));
+      }
+    }
   }
 
   /** Returns the key to count by: an IPv6 host can use any address of its /64. */

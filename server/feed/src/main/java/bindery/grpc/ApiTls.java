@@ -28,7 +28,7 @@ public record ApiTls(CertificateAuthenticator authenticator) {
   void configure(NettyServerBuilder builder, ApiConnectionLimiter connections) throws IOException {
     ReloadingTls tls = authenticator.tls();
     Consumer<Channel> closeIfRevoked = connection -> closeIfRevoked(connection, tls);
-    tls.addRevocationListener(() -> connections.forEach(closeIfRevoked));
+    tls.addRevocationListener(() -> connections.forEachOnEventLoop(closeIfRevoked));
     builder
         .channelFactory(() -> new ApiServerChannel(connections, closeIfRevoked))
         .sslContext(

@@ -86,6 +86,10 @@ final class SingleNodeCluster implements AutoCloseable {
     return NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN));
   }
 
+  String raftAddress() {
+    return NodeConfig.formatAddress(config.get(NodeSettings.RAFT_LISTEN));
+  }
+
   String leasequeryAddress() {
     return NodeConfig.formatAddress(config.get(LeasequerySettings.LISTEN));
   }

@@ -50,7 +50,8 @@ public final class LeasequeryTls {
             .clientAuth(ClientAuth.REQUIRE)
             .sessionTimeout(TlsLimits.RESUMED_SECONDS_MAX)
             .build();
-    tls.addRevocationListener(() -> openChannels.forEach(this::closeIfRevoked));
+    tls.addRevocationListener(
+        () -> openChannels.forEach(each -> each.eventLoop().execute(() -> closeIfRevoked(each))));
   }
 
   private void closeIfRevoked(Channel connection) {

@@ -29,7 +29,10 @@ public interface PeerTls {
   /** Returns the reason to close a connection whose peer certificate has been revoked, or empty. */
   Optional<String> revocationReason(SSLSession session);
 
-  /** Registers a listener for changes of the CRLs. It must not block. */
+  /**
+   * Registers a listener for changes of the CRLs. It must not block, so it must use a connection's
+   * SSLEngine only on that connection's event loop.
+   */
   void onRevocationsChanged(Runnable listener);
 
   /**

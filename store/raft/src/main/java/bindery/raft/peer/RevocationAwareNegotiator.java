@@ -31,7 +31,8 @@ final class RevocationAwareNegotiator implements ProtocolNegotiator {
   RevocationAwareNegotiator(SslContext context, PeerTls tls) {
     delegate = InternalProtocolNegotiators.serverTls(context);
     this.tls = tls;
-    tls.onRevocationsChanged(() -> connections.forEach(this::closeIfRevoked));
+    tls.onRevocationsChanged(
+        () -> connections.forEach(each -> each.eventLoop().execute(() -> closeIfRevoked(each))));
   }
 
   // Closes at the TLS handler: the channel's own close would wait for the open streams.
