@@ -78,8 +78,8 @@ final class BackgroundTasksTest {
   private static final Set<String> OTHER_TASKS =
       Set.of(
           """
-          check-owner feed-ping feed-timeout kea-lease-file last-session monitor-routes
-          progress-line progress-log raft-stop-check row-findings watchdog
+          check-owner deadlock-check feed-ping feed-timeout kea-lease-file last-session
+          monitor-routes progress-line progress-log raft-stop-check row-findings watchdog
           """
               .split("\\s+"));
 

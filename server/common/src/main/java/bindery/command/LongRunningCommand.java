@@ -12,7 +12,7 @@ public final class LongRunningCommand {
   /**
    * Runs the task on this thread. A signal calls {@code stop}; the process then exits with 0 when
    * the task returns, or with 1 after the timeout. By default the JVM would exit as if it had been
-   * killed.
+   * killed. A deadlock halts the process; see {@link DeadlockDetector}.
    *
    * @param stop asks the task to stop; must be thread-safe and must not block
    * @param reload runs on SIGHUP; must be thread-safe and must not block
@@ -25,9 +25,11 @@ public final class LongRunningCommand {
       throws Exception {
     ProcessLog.startQueue();
     try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err));
-        ReloadSignal signal = new ReloadSignal(reload)) {
+        ReloadSignal signal = new ReloadSignal(reload);
+        DeadlockDetector deadlocks = new DeadlockDetector()) {
       hook.start();
       signal.start();
+      deadlocks.start();
       return task.call();
     }
   }

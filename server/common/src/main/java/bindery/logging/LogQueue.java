@@ -1,5 +1,6 @@
 package bindery.logging;
 
+import com.google.errorprone.annotations.CanIgnoreReturnValue;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -102,8 +103,11 @@ final class LogQueue {
     return droppedOthers;
   }
 
-  /** Waits until the lines added so far are written or dropped, or until the timeout. */
-  synchronized void flush(Duration timeout) {
+  /**
+   * Waits until the lines added so far are written or dropped, and returns false at the timeout.
+   */
+  @CanIgnoreReturnValue
+  synchronized boolean flush(Duration timeout) {
     long last = lastAdded;
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean wasInterrupted = false;
@@ -117,6 +121,7 @@ final class LogQueue {
     if (wasInterrupted) {
       Thread.currentThread().interrupt();
     }
+    return lastFinished >= last;
   }
 
   /**

@@ -1,18 +1,25 @@
 package bindery.logging;
 
 import bindery.base.DaemonThreads;
+import bindery.base.VisibleText;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import java.io.ByteArrayOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,6 +106,50 @@ public final class ProcessLog {
       QUEUE.flush(EXIT_TIMEOUT);
     } finally {
       Runtime.getRuntime().halt(exitCode);
+    }
+  }
+
+  /**
+   * Runs log statements and ends the process without shutdown hooks, even if the logger or the
+   * queue is deadlocked or standard error is blocked. Takes at most 10 s.
+   *
+   * @param fallback lines that are written directly, as plain text, if the log has not written the
+   *     statements within 5 s
+   */
+  public static void logAndHalt(Runnable statements, List<String> fallback, int exitCode) {
+    try {
+      if (!succeedsInTime(() -> logAndFlush(statements))) {
+        var unused = succeedsInTime(() -> writeDirectly(fallback));
+      }
+    } finally {
+      Runtime.getRuntime().halt(exitCode);
+    }
+  }
+
+  private static boolean logAndFlush(Runnable statements) {
+    long dropped = QUEUE.droppedOthers();
+    statements.run();
+    return QUEUE.flush(EXIT_TIMEOUT) && QUEUE.droppedOthers() == dropped;
+  }
+
+  // Uses a new stream, because a deadlocked thread may hold the lock of System.err.
+  private static boolean writeDirectly(List<String> lines) throws IOException {
+    OutputStream err = new FileOutputStream(FileDescriptor.err);
+    for (String line : lines) {
+      byte[] text = ("Error: " + VisibleText.of(line) + "\n").getBytes(Charset.defaultCharset());
+      err.write(isJournal ? JournalPriority.mark(text, Level.ERROR) : text);
+    }
+    return true;
+  }
+
+  /** Runs a step on a new thread, which is abandoned if it blocks. */
+  private static boolean succeedsInTime(Callable<Boolean> step) {
+    FutureTask<Boolean> result = new FutureTask<>(step);
+    new DaemonThreads("last-log").newThread(result).start();
+    try {
+      return result.get(EXIT_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } catch (ExecutionException | TimeoutException | InterruptedException e) {
+      return false; // a restored interrupt would end the wait for the next step too
     }
   }
 

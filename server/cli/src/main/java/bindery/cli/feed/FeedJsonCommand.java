@@ -3,6 +3,7 @@ package bindery.cli.feed;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.Confirmation;
+import bindery.command.DeadlockDetector;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.feeder.FeederId;
@@ -80,7 +81,9 @@ public final class FeedJsonCommand extends BaseCommand {
 
   @Override
   public Integer call() throws CommandException, IOException, InterruptedException {
-    try (JsonUpdateReader updates = open()) {
+    try (JsonUpdateReader updates = open();
+        DeadlockDetector deadlocks = new DeadlockDetector()) {
+      deadlocks.start(); // a pipe can stay open as long as its server runs
       FeederId feeder = arguments.feederId("json", "json");
       new ImportPrompt(confirmation, arguments.api(), err()).confirm(feeder, isSync);
       FeedRunner runner =
