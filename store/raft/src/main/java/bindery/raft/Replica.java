@@ -4,6 +4,7 @@ import bindery.base.DurableFiles;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
+import bindery.model.Duid;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.member.LeadershipTransfer;
 import bindery.raft.model.ApplyLag;
@@ -264,13 +265,18 @@ public final class Replica implements ReplicatedStore, AutoCloseable {
    * @throws StoreException if the checkpoint cannot be created
    */
   public void writeSnapshot(Consumer<AppliedIndex> onStart, OutputStream out) throws IOException {
+    // Before the checkpoint, so that a store that was still empty is not given the cluster's DUID.
+    Optional<Duid> duid;
+    try (StoreView view = parts.store.view()) {
+      duid = view.clusterDuid();
+    }
     Path checkpoint =
         parts.directory.tmp().resolve("save-" + Long.toHexString(TOKENS.nextLong() >>> 1));
     try {
       AppliedIndex position = parts.checkpoint(checkpoint);
       onStart.accept(position);
-      SnapshotFile.write(
-          checkpoint, new SnapshotFile.Manifest(parts.directory.marker().cluster(), position), out);
+      String cluster = parts.directory.marker().cluster();
+      SnapshotFile.write(checkpoint, new SnapshotFile.Manifest(cluster, duid, position), out);
     } finally {
       DurableFiles.delete(checkpoint);
     }

@@ -73,7 +73,8 @@ public final class SnapshotSaveCommand extends BaseCommand {
       paramLabel = "COUNT",
       description =
           "Saves bindery-TIME.snapshot in the directory FILE, verifies it, and then deletes all but"
-              + " the newest COUNT such files. Tries each server until one sends an intact snapshot."
+              + " the newest COUNT such files of this cluster. Tries each server until one sends an"
+              + " intact snapshot."
               + " If none does, nothing is deleted, and the newest complete download is kept as"
               + " bindery-snapshot.unverified.")
   private @Nullable Integer keep;
@@ -173,9 +174,9 @@ public final class SnapshotSaveCommand extends BaseCommand {
       throw usageError("--keep cannot be used with standard output (expected a directory)");
     }
     List<ServerList> nodes = api.individualServers();
-    try (BackupDirectory directory = BackupDirectory.open(file)) {
+    try (BackupDirectory directory = BackupDirectory.open(file, this::printMessage)) {
       Path saved = saveFromAnyNode(nodes, directory);
-      directory.rotate(saved, count).forEach(old -> printMessage("deleted " + old));
+      directory.rotate(saved, count);
     } finally {
       nodes.forEach(ServerList::close);
     }

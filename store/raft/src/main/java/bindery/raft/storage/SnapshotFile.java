@@ -2,13 +2,20 @@ package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
 import bindery.base.Sha256;
+import bindery.model.Bytes;
+import bindery.model.Duid;
+import bindery.store.BindingStore;
+import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.StoreException;
+import bindery.store.rocks.StoreOptions;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,6 +46,9 @@ import java.util.zip.ZipOutputStream;
  *   term 3
  *   index 1234                        the revision
  * </pre>
+ *
+ * <p>The cluster's DUID is in a zip extra field of the manifest entry. It is no line of the
+ * manifest, because 2.0.0 refuses a further line but ignores an extra field.
  */
 public final class SnapshotFile {
   private static final String MANIFEST = "manifest";
@@ -46,11 +56,22 @@ public final class SnapshotFile {
   private static final int VERSION = 1;
   private static final int FILES_MAX = 1_000_000;
   private static final int MANIFEST_BYTES_MAX = 4 << 10;
+  private static final short DUID_FIELD_ID = 0x4442; // not assigned in the zip specification
+  private static final int FIELD_HEADER_BYTES = 4; // the ID and the length
   private static final int BUFFER_BYTES = 1 << 20;
 
   private SnapshotFile() {}
 
-  public record Manifest(String cluster, AppliedIndex applied) {}
+  /**
+   * Describes a snapshot.
+   *
+   * @param duid the cluster's DUID; empty if the cluster had none yet, or if a node of 2.0.0 or
+   *     earlier wrote the file
+   */
+  public record Manifest(String cluster, Optional<Duid> duid, AppliedIndex applied) {}
+
+  /** Identifies a cluster. A restore keeps the DUID, and a new cluster gets another one. */
+  public record ClusterId(String name, Duid duid) {}
 
   /** Writes a checkpoint, which must not change meanwhile, and leaves {@code out} open. */
   public static void write(Path store, Manifest manifest, OutputStream out) throws IOException {
@@ -60,7 +81,9 @@ public final class SnapshotFile {
     ZipOutputStream zip = new ZipOutputStream(buffered, StandardCharsets.UTF_8);
     zip.setLevel(Deflater.BEST_SPEED);
     zip.setComment("0".repeat(Sha256TrailerOutput.TRAILER_BYTES)); // placeholder for the hash
-    zip.putNextEntry(new ZipEntry(MANIFEST));
+    ZipEntry first = new ZipEntry(MANIFEST);
+    manifest.duid().ifPresent(duid -> first.setExtra(toExtraField(duid)));
+    zip.putNextEntry(first);
     zip.write(text(manifest).getBytes(StandardCharsets.UTF_8));
     zip.closeEntry();
     for (Path file : listFiles(store)) {
@@ -77,6 +100,25 @@ public final class SnapshotFile {
     AppliedIndex applied = manifest.applied();
     return "%s %s\ncluster %s\nterm %s\nindex %s\n"
         .formatted(FORMAT, VERSION, manifest.cluster(), applied.term(), applied.index());
+  }
+
+  private static byte[] toExtraField(Duid duid) {
+    byte[] octets = duid.octets().toArray();
+    return ByteBuffer.allocate(FIELD_HEADER_BYTES + octets.length)
+        .order(ByteOrder.LITTLE_ENDIAN)
+        .putShort(DUID_FIELD_ID)
+        .putShort((short) octets.length)
+        .put(octets)
+        .array();
+  }
+
+  private static Optional<Duid> findDuid(ZipEntry entry) {
+    byte[] extra = Objects.requireNonNullElse(entry.getExtra(), new byte[0]);
+    ByteBuffer header = ByteBuffer.wrap(extra).order(ByteOrder.LITTLE_ENDIAN);
+    int size = extra.length - FIELD_HEADER_BYTES;
+    return Duid.isValidSize(size) && header.getShort() == DUID_FIELD_ID && header.getShort() == size
+        ? Optional.of(new Duid(Bytes.of(extra, FIELD_HEADER_BYTES, size)))
+        : Optional.empty();
   }
 
   private static List<Path> listFiles(Path store) throws IOException {
@@ -166,16 +208,44 @@ public final class SnapshotFile {
     }
   }
 
-  /** Returns the cluster that a file's manifest names, or empty if that cannot be read. */
-  public static Optional<String> findCluster(Path file) {
+  /**
+   * Returns the cluster that wrote a snapshot. If the manifest has no DUID, this unpacks the whole
+   * file temporarily, and reads the DUID from its store.
+   *
+   * @param scratch where to unpack; must be empty or missing
+   * @throws IOException if the file or its store is unreadable, or has no DUID
+   */
+  public static ClusterId readCluster(Path file, Path scratch) throws IOException {
+    Manifest manifest = readManifest(file);
+    Optional<Duid> duid =
+        manifest.duid().isPresent() ? manifest.duid() : readStoredDuid(file, scratch);
+    return new ClusterId(
+        manifest.cluster(),
+        duid.orElseThrow(() -> new IOException(file + " was saved before its node had any data")));
+  }
+
+  private static Optional<Duid> readStoredDuid(Path file, Path scratch) throws IOException {
+    var unused = unpack(file, scratch);
+    try (BindingStore store = BindingStore.open(scratch, StoreOptions.DEFAULT);
+        StoreView view = store.view()) {
+      return view.clusterDuid();
+    } catch (StoreException e) {
+      throw new IOException("cannot read the store in " + file + ": " + e.getMessage(), e);
+    } finally {
+      DurableFiles.delete(scratch);
+    }
+  }
+
+  private static Manifest readManifest(Path file) throws IOException {
     try (ZipInputStream zip =
         new ZipInputStream(Files.newInputStream(file), StandardCharsets.UTF_8)) {
       ZipEntry first = zip.getNextEntry();
-      return first == null
-          ? Optional.empty()
-          : Optional.of(readManifest(file, first, zip).cluster());
-    } catch (IOException | IllegalArgumentException e) {
-      return Optional.empty();
+      if (first == null) {
+        throw damaged(file, "it has no manifest");
+      }
+      return readManifest(file, first, zip);
+    } catch (ZipException | EOFException | IllegalArgumentException e) {
+      throw damaged(file, String.valueOf(e.getMessage()));
     }
   }
 
@@ -202,6 +272,7 @@ public final class SnapshotFile {
     try {
       return new Manifest(
           value(lines.get(1), "cluster"),
+          findDuid(entry),
           new AppliedIndex(
               Long.parseLong(value(lines.get(2), "term")),
               Long.parseLong(value(lines.get(3), "index"))));
