@@ -21,6 +21,7 @@ import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingChange;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
+import bindery.store.row.RaftConfigurationRow;
 import bindery.store.row.Schema;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
@@ -75,6 +76,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   private volatile RocksDbHandle current;
   private volatile AppliedIndex applied;
   private volatile AppliedIndex flushed;
+  private volatile Optional<RaftConfigurationRow> raftConfiguration;
   private volatile boolean closed;
   private final LogEntryApplier applier;
 
@@ -103,6 +105,12 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     written = MetaRowCodec.readApplied(initial.reader());
     applied = written;
     flushed = written;
+    raftConfiguration = readRaftConfiguration(initial);
+  }
+
+  private static Optional<RaftConfigurationRow> readRaftConfiguration(RocksDbHandle database) {
+    return Optional.ofNullable(database.reader().get(MetaKey.RAFT_CONFIGURATION))
+        .map(RaftConfigurationRow::decode);
   }
 
   /**
@@ -155,6 +163,13 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
    */
   public static AppliedIndex readAppliedIndex(Path directory) {
     return StoreCheckpoints.readAppliedIndex(directory);
+  }
+
+  /** Reads {@link #raftConfiguration} of a closed store. Throws like {@link #readAppliedIndex}. */
+  public static Optional<RaftConfigurationRow> readRaftConfiguration(Path directory) {
+    return Optional.ofNullable(StoreCheckpoints.readMeta(directory, MetaKey.RAFT_CONFIGURATION))
+        .map(RaftConfigurationRow::decode)
+        .filter(row -> row.isCurrentAt(readAppliedIndex(directory)));
   }
 
   /** Throws {@link StoreException} if any checksum of a closed store or checkpoint is wrong. */
@@ -331,8 +346,8 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   }
 
   /**
-   * Advances the applied index past an entry that does not change the store, such as a Raft
-   * configuration. It is persisted with the next write or flush. Writer thread only.
+   * Advances the applied index past an entry that does not change the store. It is persisted with
+   * the next write or flush. Writer thread only.
    *
    * @throws IllegalArgumentException if {@code index} is not above the applied index
    */
@@ -341,6 +356,74 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       checkWritable();
       checkAboveApplied(index);
       applied = new AppliedIndex(term, index);
+    }
+  }
+
+  /** Returns the last applied Raft configuration, if the store has it. Thread-safe. */
+  public Optional<RaftConfigurationRow> raftConfiguration() {
+    return raftConfiguration.filter(row -> row.isCurrentAt(applied));
+  }
+
+  /**
+   * Applies a Raft configuration, in one write with the applied index. Writer thread only.
+   *
+   * @throws IllegalArgumentException if its index is not above the applied index
+   */
+  public void applyRaftConfiguration(RaftConfigurationRow row) {
+    synchronized (writeLock) {
+      checkAboveApplied(row.position().index());
+      writeRaftConfiguration(Optional.of(row), row.position());
+    }
+  }
+
+  /**
+   * Stores a committed Raft configuration whose entry this store has passed without recording it.
+   * Does nothing unless it is newer than the stored one. Thread-safe.
+   */
+  public void offerRaftConfiguration(RaftConfigurationRow row) {
+    if (isMissing(row)) { // usually not, and an entry that is being applied has the lock
+      synchronized (writeLock) {
+        if (isMissing(row)) {
+          writeRaftConfiguration(Optional.of(row), applied);
+        }
+      }
+    }
+  }
+
+  private boolean isMissing(RaftConfigurationRow row) {
+    return row.isCurrentAt(applied)
+        && raftConfiguration()
+            .filter(stored -> stored.position().index() >= row.position().index())
+            .isEmpty();
+  }
+
+  /** Deletes the Raft configuration, if there is one. Thread-safe. */
+  public void deleteRaftConfiguration() {
+    synchronized (writeLock) {
+      if (raftConfiguration.isPresent()) {
+        writeRaftConfiguration(Optional.empty(), applied);
+      }
+    }
+  }
+
+  @GuardedBy("writeLock") private void writeRaftConfiguration(Optional<RaftConfigurationRow> row, AppliedIndex position) {
+    checkWritable();
+    batch.clear();
+    if (row.isPresent()) {
+      batch.put(ColumnFamily.META, MetaKey.RAFT_CONFIGURATION.toBytes(), row.get().encode());
+    } else {
+      batch.delete(MetaKey.RAFT_CONFIGURATION);
+    }
+    writeOrFail(position);
+    raftConfiguration = row;
+  }
+
+  @GuardedBy("writeLock") private void writeOrFail(AppliedIndex position) {
+    try {
+      write(current, position);
+    } catch (RuntimeException | Error e) {
+      failure = e;
+      throw e;
     }
   }
 
@@ -360,12 +443,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       position = applied;
       if (!position.equals(written)) {
         batch.clear();
-        try {
-          write(database, position);
-        } catch (RuntimeException | Error e) {
-          failure = e;
-          throw e;
-        }
+        writeOrFail(position);
       }
       if (!database.acquire()) {
         throw new IllegalStateException("the store in " + directory + " is closed");
@@ -464,6 +542,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
       written = checkpointIndex;
       applied = checkpointIndex;
       flushed = checkpointIndex;
+      raftConfiguration = readRaftConfiguration(next);
       next.changeCollector().setEnabled(!listeners.isEmpty());
       listeners.forEach(listener -> listener.onReplaced(checkpointIndex.index()));
       old.onClosed(() -> deleteQuietly(old.directory()));

@@ -9,6 +9,8 @@ public enum MetaKey {
   SKIPPED("skipped"),
   /** The {@link EntryProgress} of the next entry, if it is partially applied. */
   PART("part"),
+  /** The last applied Raft configuration; see {@link RaftConfigurationRow}. */
+  RAFT_CONFIGURATION("raft-configuration"),
   CLUSTER_TIME("cluster-time"),
   LEVEL("level"),
   /** The cluster's name, DUID and incarnation. */
