@@ -74,7 +74,10 @@ final class NodeInitTest {
       configure(node, "n1", "n2", "n3");
     }
     for (String node : List.of("n1", "n2")) {
-      assertThat(init(node).out()).startsWith("initialized");
+      CommandOutput output = init(node);
+      assertThat(output.out()).startsWith("initialized");
+      assertThat(output.err())
+          .contains(node.equals("n1") ? "could not ask n2 and n3 " : "could not ask n3 ");
       start(node);
     }
     awaitReady("n1");

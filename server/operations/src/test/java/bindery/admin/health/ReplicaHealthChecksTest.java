@@ -36,13 +36,15 @@ final class ReplicaHealthChecksTest {
   private long lastSeenMillis = 500;
   private String diskError = "";
   private boolean isWaitingToJoin;
+  private AppliedIndex applied = new AppliedIndex(7, 100);
+  private Optional<NodeReport> otherReports = Optional.empty();
 
   private ReplicaStatus status() {
     return new ReplicaStatus(
         Role.FOLLOWER,
         7,
         leader,
-        new AppliedIndex(7, 100),
+        applied,
         100 + lag.entries(),
         lag,
         50,
@@ -66,7 +68,7 @@ final class ReplicaHealthChecksTest {
         heardMillis,
         OptionalLong.empty(),
         isSelf,
-        Optional.empty());
+        isSelf ? Optional.empty() : otherReports);
   }
 
   private HealthCheck check(CheckType type) {
@@ -105,6 +107,20 @@ final class ReplicaHealthChecksTest {
         .contains("has no data, and waits to join", "mount its disk", "bindery node --init")
         .doesNotContain("voters seen", "network");
     assertThat(check(CheckType.READ_BARRIER).text()).contains("joined").doesNotContain("network");
+  }
+
+  @Test
+  void quorum_othersWaitToJoin_namesInitOnlyForANewCluster() {
+    leader = "";
+    otherReports = Optional.of(NodeReport.newBuilder().setWaitingToJoin(true).build());
+    assertThat(check(CheckType.QUORUM).text())
+        .contains("n2 has no data", "mount the missing disks", "do not run bindery node --init")
+        .doesNotContain("network");
+
+    applied = AppliedIndex.NONE;
+    assertThat(check(CheckType.QUORUM).text())
+        .contains("n3 has no data", "for a new cluster, run bindery node --init")
+        .doesNotContain("network");
   }
 
   @Test

@@ -16,6 +16,8 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -42,6 +44,17 @@ public final class ClusterInit {
     EXPECTED
   }
 
+  /**
+   * The result of {@link #run}.
+   *
+   * @param silentMembers the members that were asked, and did not answer
+   */
+  public record Result(Outcome outcome, List<String> silentMembers) {
+    public Result {
+      silentMembers = List.copyOf(silentMembers);
+    }
+  }
+
   private ClusterInit() {}
 
   /**
@@ -49,26 +62,26 @@ public final class ClusterInit {
    *
    * @throws IOException if the node could not run with this directory; the message has the remedy
    */
-  public static Outcome run(MemberIdentity own, Optional<PeerTls> tls) throws IOException {
+  public static Result run(MemberIdentity own, Optional<PeerTls> tls) throws IOException {
     try {
       Optional<DirectoryMarker> marker =
           DataDirectory.readMarker(own.dataDirectory(), own.cluster(), own.node());
       if (marker
           .filter(m -> m.state() == DirectoryMarker.State.JOINED || m.isRestored())
           .isPresent()) {
-        return Outcome.HAS_DATA;
+        return new Result(Outcome.HAS_DATA, List.of());
       }
-      if (clusterExists(own, marker, tls)) {
-        return Outcome.EXPECTED;
+      Result result = askMembers(own, marker, tls);
+      if (result.outcome() == Outcome.PERMITTED) {
+        BootstrapPermit.write(own.dataDirectory());
       }
-      BootstrapPermit.write(own.dataDirectory());
-      return Outcome.PERMITTED;
+      return result;
     } catch (FileSystemException e) {
       throw DataDirectory.unusableError(own.dataDirectory(), e);
     }
   }
 
-  private static boolean clusterExists(
+  private static Result askMembers(
       MemberIdentity own, Optional<DirectoryMarker> marker, Optional<PeerTls> tls)
       throws IOException {
     // The cluster's name is omitted, so that no member records this directory for the node.
@@ -81,14 +94,16 @@ public final class ClusterInit {
         replies.put(member, peers.client(member).orElseThrow().heartbeat(request, REPLY_TIMEOUT));
       }
       boolean exists = false;
+      List<String> silent = new ArrayList<>();
       for (Map.Entry<String, CompletableFuture<HelloReply>> reply : replies.entrySet()) {
         try {
           exists |= hasData(own, reply.getKey(), reply.getValue().join());
         } catch (CompletionException e) {
           checkAbsent(reply.getKey(), FutureFailure.root(e));
+          silent.add(reply.getKey());
         }
       }
-      return exists;
+      return new Result(exists ? Outcome.EXPECTED : Outcome.PERMITTED, silent);
     }
   }
 
