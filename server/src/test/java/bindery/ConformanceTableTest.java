@@ -74,8 +74,8 @@ final class ConformanceTableTest {
                 ids("D", 1, 16),
                 ids("U", 1, 17),
                 ids("A", 1, 39),
-                ids("P", 1, 30),
-                ids("E", 1, 109))
+                ids("P", 1, 32),
+                ids("E", 1, 113))
             .flatMap(stream -> stream)
             .toList();
 
@@ -98,7 +98,7 @@ final class ConformanceTableTest {
             .map(line -> line.substring(2, 6))
             .toList();
 
-    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 30).toList());
+    assertThat(listed).containsExactlyInAnyOrderElementsOf(ids("P", 1, 32).toList());
   }
 
   @Test

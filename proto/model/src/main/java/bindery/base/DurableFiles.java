@@ -30,8 +30,13 @@ public final class DurableFiles {
 
   /** Replaces a file's content atomically and durably. */
   public static void write(Path file, String text) throws IOException {
+    write(file, text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Replaces a file atomically and durably. */
+  public static void write(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.writeString(temporary, text, StandardCharsets.UTF_8);
+    Files.write(temporary, content);
     sync(temporary);
     move(temporary, file);
   }

@@ -9,6 +9,7 @@ import bindery.node.config.LoopbackWarnings;
 import bindery.raft.Replica;
 import bindery.raft.storage.StoreLocation;
 import bindery.v1.Problem;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -51,8 +52,13 @@ final class HostChecks {
   }
 
   List<Problem> memberProblems() {
-    return memberChecks()
-        .problems(replica.refusedMembers(), !replica.connectedVoters().isEmpty(), loopbackWarning);
+    List<Problem> problems =
+        new ArrayList<>(MemberChecks.listProblems(replica.membersWithOtherList()));
+    problems.addAll(
+        memberChecks()
+            .problems(
+                replica.refusedMembers(), !replica.connectedVoters().isEmpty(), loopbackWarning));
+    return problems;
   }
 
   /** Returns the check {@code disk}. A failing or full disk comes before the store's location. */

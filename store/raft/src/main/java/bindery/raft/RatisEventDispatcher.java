@@ -42,10 +42,7 @@ final class RatisEventDispatcher implements BindingStateMachine.Listener {
 
   @Override
   public void onLeaderReady() {
-    Housekeeping current = housekeeping;
-    if (current != null) {
-      current.runNow();
-    }
+    runHousekeeping();
     notifyProposer();
   }
 
@@ -59,6 +56,13 @@ final class RatisEventDispatcher implements BindingStateMachine.Listener {
     return leaderChanges.sum();
   }
 
+  private void runHousekeeping() {
+    Housekeeping current = housekeeping;
+    if (current != null) {
+      current.runNow();
+    }
+  }
+
   private void notifyProposer() {
     ProposalDispatcher current = proposer;
     if (current != null) {
@@ -68,10 +72,7 @@ final class RatisEventDispatcher implements BindingStateMachine.Listener {
 
   @Override
   public void onShutdown() {
-    Housekeeping current = housekeeping;
-    if (current != null) {
-      current.runNow();
-    }
+    runHousekeeping();
   }
 
   @Override
@@ -91,5 +92,6 @@ final class RatisEventDispatcher implements BindingStateMachine.Listener {
   @Override
   public void onInstallCheckpoint() throws IOException {
     checkpointFetcher.install(store);
+    runHousekeeping(); // the checkpoint may have a newer list of members
   }
 }

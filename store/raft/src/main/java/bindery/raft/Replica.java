@@ -333,6 +333,11 @@ public final class Replica implements ReplicatedStore, AutoCloseable {
     return parts.admission.gate().refusedMembers();
   }
 
+  /** Returns the running members whose list of members differs from the leader's, by name. */
+  public List<String> membersWithOtherList() {
+    return ReplicaStatusCollector.membersWithOtherList(parts);
+  }
+
   /** Returns the other voters with which heartbeats have recently succeeded in both directions. */
   public List<String> connectedVoters() {
     return parts.connectivity.connectedVoters();

@@ -4,6 +4,8 @@ import bindery.base.Member;
 import bindery.peer.v1.Progress;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.peer.MemberClocks;
+import bindery.raft.peer.MemberLists;
+import bindery.raft.peer.PeerConnectivity;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.DataDirectory;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
@@ -115,6 +118,22 @@ final class ReplicaStatusCollector {
               self ? Optional.of(parts.progress.report()) : progress.map(Progress::getReport)));
     }
     return all;
+  }
+
+  static List<String> membersWithOtherList(ReplicaAssembly parts) {
+    Map<String, Progress> running = new TreeMap<>();
+    running.put(parts.options.identity().node(), parts.progress.get());
+    long since = System.nanoTime() - PeerConnectivity.HEARTBEAT_AGE_MAX.multipliedBy(3).toNanos();
+    for (String member : parts.peers.others()) {
+      parts
+          .heartbeats
+          .lastReply(member)
+          .filter(reply -> reply.nanos() - since >= 0)
+          .ifPresent(reply -> running.put(member, reply.progress()));
+    }
+    Progress leader = parts.ratis.leader().map(running::get).orElse(Progress.getDefaultInstance());
+    running.values().removeIf(member -> !MemberLists.differ(leader, member));
+    return List.copyOf(running.keySet());
   }
 
   // Ratis returns followers and their indexes as two lists in the same order.

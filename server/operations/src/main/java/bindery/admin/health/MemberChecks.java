@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Explains why members cannot work together although they run: one has another data directory, or
- * is not at the address that the cluster has stored.
+ * Explains why members cannot work together although they run: one has another data directory or
+ * another list of members, or is not at the address that the cluster has stored.
  *
  * <p>An address that looks wrong can still work, as with a host name in place of its IP address, or
  * a tunnel. So it is a problem only while the connection fails.
@@ -30,6 +30,14 @@ public record MemberChecks(List<Member> configured, List<MemberStatus> stored) {
           "member {} has started with another data directory than its own, so this node ignores it",
           "Stop that member, mount its disk, and start it again; see"
               + " docs/troubleshoot.md#a-member-has-another-data-directory");
+  private static final ProblemType MEMBER_LIST =
+      new ProblemType(
+          "member-list",
+          Impact.NOTHING,
+          Alert.NONE,
+          "member {} lists other members than the leader, so it could elect a second leader",
+          "Run bindery move-leader, because a new leader sends its list to all members; see"
+              + " docs/troubleshoot.md#a-member-lists-other-members");
   private static final ProblemType MEMBER_ADDRESS =
       new ProblemType(
           "member-address",
@@ -65,6 +73,11 @@ public record MemberChecks(List<Member> configured, List<MemberStatus> stored) {
                         + " stored address %s; if the host has moved, replace the member (bindery"
                         + " member replace), or else write the stored address in members",
                     member.name(), own.address(), member.address()));
+  }
+
+  /** Returns a problem for each of the members whose list differs from the leader's. */
+  public static List<Problem> listProblems(List<String> differing) {
+    return differing.stream().map(member -> HealthCheck.problem(MEMBER_LIST, member)).toList();
   }
 
   /**

@@ -63,6 +63,15 @@ final class MemberChecksTest {
         .contains("member n2", "another data directory", "mount its disk");
   }
 
+  @Test
+  void memberWithAnotherList_isNamedWithTheRemedy() {
+    assertThat(MemberChecks.listProblems(List.of("n2")))
+        .singleElement()
+        .extracting(HealthCheck::describe)
+        .asString()
+        .contains("member n2", "other members than the leader", "bindery move-leader");
+  }
+
   private static MemberChecks checks(List<Member> configured, long n2SeenMillis) {
     return new MemberChecks(configured, List.of(status(N1, 0), status(N2, n2SeenMillis)));
   }

@@ -11,6 +11,7 @@ import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -162,13 +163,24 @@ public final class LeadershipTransfer {
               + target
               + " (expected a voter that is running and has caught up with the leader)");
     }
+    if (heartbeats.listsOtherMembers(reply)) {
+      throw new MemberChangeRefusedException(
+          "cannot transfer leadership to "
+              + target
+              + ", because it lists other members than the leader; see bindery health");
+    }
     return target;
   }
 
   private String chooseBest(
       Map<String, PeerHeartbeats.Reply> replies, long committed, Set<String> excluded, int fitMin)
       throws MemberChangeRefusedException {
-    List<String> candidates = CandidateRanking.eligibleSuccessors(replies, excluded, committed);
+    List<String> candidates =
+        CandidateRanking.eligibleSuccessors(replies, excluded, committed).stream()
+            // A new leader's first entry gives its list to the whole cluster.
+            .filter(
+                name -> !heartbeats.listsOtherMembers(Objects.requireNonNull(replies.get(name))))
+            .toList();
     if (candidates.size() < fitMin) {
       List<String> reasons =
           otherVoters().stream()
@@ -193,6 +205,9 @@ public final class LeadershipTransfer {
     }
     if (excluded.contains(name)) {
       return name + " is stalled or poorly connected";
+    }
+    if (heartbeats.listsOtherMembers(reply)) {
+      return name + " lists other members";
     }
     if (reply.isCaughtUp(committed)) {
       return name + " has a slow or full disk";

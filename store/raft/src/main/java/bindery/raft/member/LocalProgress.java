@@ -1,21 +1,28 @@
 package bindery.raft.member;
 
+import bindery.peer.v1.AppliedConfiguration;
+import bindery.peer.v1.MemberList;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.Position;
 import bindery.peer.v1.Progress;
 import bindery.raft.checkpoint.CheckpointFetcher;
 import bindery.raft.checkpoint.StartupRecovery;
+import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.PeerConnectivity;
 import bindery.raft.peer.RevertDetector;
 import bindery.raft.ratis.RatisServer;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
+import bindery.store.row.RaftConfigurationRow;
+import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
@@ -29,11 +36,13 @@ public final class LocalProgress implements Supplier<Progress> {
   private final PeerConnectivity connectivity;
   private final RevertDetector reverts;
   private final Supplier<NodeReport> storeReport;
+  private final DirectoryGate gate;
   private final Map<String, Long> diverged = new ConcurrentHashMap<>();
   private volatile AppliedIndex committedAtStart = AppliedIndex.NONE;
   private volatile @Nullable BindingStore store;
   private volatile @Nullable RatisServer ratis;
   private volatile @Nullable CheckpointFetcher checkpointFetcher;
+  private volatile @Nullable MemberList members; // kept after Ratis has stopped
   private volatile NodeReport report = NodeReport.getDefaultInstance();
 
   public LocalProgress(
@@ -41,7 +50,9 @@ public final class LocalProgress implements Supplier<Progress> {
       BooleanSupplier isUnfitToLead,
       PeerConnectivity connectivity,
       RevertDetector reverts,
-      Supplier<NodeReport> storeReport) {
+      Supplier<NodeReport> storeReport,
+      DirectoryGate gate) {
+    this.gate = gate;
     this.storeReport = storeReport;
     this.reverts = reverts;
     this.levelSupported = levelSupported;
@@ -100,14 +111,18 @@ public final class LocalProgress implements Supplier<Progress> {
             .addAllConnectedVoters(connectivity.connectedVoters())
             .setReport(report())
             .setStarts(reverts.report())
-            .setCommittedAtStart(
-                Position.newBuilder()
-                    .setTerm(committedAtStart.term())
-                    .setIndex(committedAtStart.index()))
+            .setCommittedAtStart(position(committedAtStart))
+            .setClusterDuid(ByteString.copyFrom(gate.clusterDuid().toArray()))
             .putAllDiverged(diverged)
             .setCatchingUp(fetcher == null || fetcher.isInProgress());
+    gate.recordedDirectories()
+        .forEach((name, id) -> progress.putDirectories(name, ByteString.copyFrom(id.toArray())));
     if (openStore != null) {
       progress.addAllSkipped(skipped(openStore));
+      openStore
+          .raftConfiguration()
+          .map(LocalProgress::toProto)
+          .ifPresent(progress::setConfiguration);
     }
     if (running != null && running.isRunning()) {
       progress
@@ -117,7 +132,41 @@ public final class LocalProgress implements Supplier<Progress> {
       if (last != null) { // null while there is no entry
         progress.setLastTerm(last.getTerm()).setLastIndex(last.getIndex());
       }
+      RaftConfiguration configuration = running.division().getRaftConf();
+      if (configuration.getLogEntryIndex() >= 0) { // not that of the options
+        members = toProto(configuration);
+      }
+    }
+    MemberList lastMembers = members;
+    if (lastMembers != null) {
+      progress.setMembers(lastMembers);
     }
     return progress.build();
+  }
+
+  private static Position position(AppliedIndex entry) {
+    return Position.newBuilder().setTerm(entry.term()).setIndex(entry.index()).build();
+  }
+
+  private static AppliedConfiguration toProto(RaftConfigurationRow row) {
+    return AppliedConfiguration.newBuilder()
+        .setPosition(position(row.position()))
+        .setEntry(ByteString.copyFrom(row.entry().toArray()))
+        .build();
+  }
+
+  private static MemberList toProto(RaftConfiguration configuration) {
+    return MemberList.newBuilder()
+        .setIndex(configuration.getLogEntryIndex())
+        .addAllVoters(names(configuration, RaftPeerRole.FOLLOWER))
+        .addAllLearners(names(configuration, RaftPeerRole.LISTENER))
+        .build();
+  }
+
+  private static List<String> names(RaftConfiguration configuration, RaftPeerRole role) {
+    return configuration.getCurrentPeers(role).stream()
+        .map(peer -> peer.getId().toString())
+        .sorted()
+        .toList();
   }
 }

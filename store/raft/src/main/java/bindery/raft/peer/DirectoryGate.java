@@ -25,33 +25,58 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses the requests and replies of a member that runs with another data directory than the
- * recorded one.
+ * recorded one, or with the data of another cluster.
  *
  * <p>An operator can rebuild a cluster under the same names while an old member is down. Ratis
  * cannot distinguish the two clusters when that member returns. So each call and each reply on the
  * Raft port has a header with the id of its sender's directory. Replies matter too: Ratis takes a
  * later term from them, and they carry checkpoints.
  *
- * <p>A member without a recorded id is never refused, because it may have joined while this node
- * was down. Thread-safe, and never blocks.
+ * <p>A member without a recorded id may have joined while this node was down. It is refused only by
+ * a further header, which has the DUID of the sender's cluster, and is empty while the sender has
+ * no data. A restore keeps the DUID, so the directories are still needed. Version 2.0.0 does not
+ * send that header. Thread-safe, and never blocks.
  */
 public final class DirectoryGate implements ServerInterceptor {
   private static final Metadata.Key<byte[]> NODE =
       Metadata.Key.of("bindery-node-bin", Metadata.BINARY_BYTE_MARSHALLER);
   private static final Metadata.Key<byte[]> DIRECTORY_ID =
       Metadata.Key.of("bindery-directory-bin", Metadata.BINARY_BYTE_MARSHALLER);
+  private static final Metadata.Key<byte[]> CLUSTER_DUID =
+      Metadata.Key.of("bindery-cluster-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
   private final String node;
   private final byte[] encodedNode;
   private final byte[] directoryId;
   private final KnownMembers knownMembers;
   private final Map<String, Bytes> heartbeatIds = new ConcurrentHashMap<>();
+  private volatile Bytes clusterDuid = Bytes.EMPTY;
 
   public DirectoryGate(DirectoryMarker own, KnownMembers knownMembers) {
     node = own.node();
     encodedNode = node.getBytes(StandardCharsets.UTF_8);
     directoryId = own.directoryId().toArray();
     this.knownMembers = knownMembers;
+  }
+
+  /** Returns the id of each other member's directory, by name. */
+  public Map<String, Bytes> recordedDirectories() {
+    return knownMembers.all();
+  }
+
+  /** Returns the DUID of this node's cluster; empty while the node has no data. */
+  public Bytes clusterDuid() {
+    return clusterDuid;
+  }
+
+  public void setClusterDuid(Bytes duid) {
+    clusterDuid = duid;
+  }
+
+  /** Returns whether both this node and the sender of a DUID have data, of different clusters. */
+  boolean isOtherCluster(byte @Nullable [] duid) {
+    Bytes own = clusterDuid;
+    return duid != null && duid.length > 0 && !own.isEmpty() && !own.equals(Bytes.of(duid));
   }
 
   /** Notes the directory in a heartbeat, or in the reply to one, from a node of this cluster. */
@@ -81,6 +106,12 @@ public final class DirectoryGate implements ServerInterceptor {
             : "member %s has recorded a different data directory for %s".formatted(node, member));
   }
 
+  private Optional<Status> refusalOf(String member, Metadata headers) {
+    return isOtherCluster(headers.get(CLUSTER_DUID))
+        ? refusal("%s and %s have the data of two clusters with one name".formatted(node, member))
+        : refusalOf(member, headers.get(DIRECTORY_ID));
+  }
+
   private static Optional<Status> refusal(String reason) {
     return Optional.of(Status.UNAVAILABLE.withDescription(reason));
   }
@@ -89,6 +120,7 @@ public final class DirectoryGate implements ServerInterceptor {
     Metadata headers = new Metadata();
     headers.put(NODE, encodedNode);
     headers.put(DIRECTORY_ID, directoryId);
+    headers.put(CLUSTER_DUID, clusterDuid.toArray());
     return headers;
   }
 
@@ -106,8 +138,7 @@ public final class DirectoryGate implements ServerInterceptor {
         ClientCall<Q, R> call = next.newCall(method, options);
         return isHeartbeat(method)
             ? call
-            : new ReplyFilter<>(
-                call, ownHeaders(), reply -> refusalOf(member, reply.get(DIRECTORY_ID)));
+            : new ReplyFilter<>(call, ownHeaders(), reply -> refusalOf(member, reply));
       }
     };
   }
@@ -127,14 +158,13 @@ public final class DirectoryGate implements ServerInterceptor {
           }
         };
     Optional<String> sender = senderOf(headers);
-    byte[] id = headers.get(DIRECTORY_ID);
     return new RequestFilter<>(
         call,
         next.startCall(withOwnHeaders, headers),
         request ->
             RequestFilter.raftHeaderOf(request)
-                .map(raft -> refusalOfRaftRequest(raft, id))
-                .orElseGet(() -> sender.flatMap(member -> refusalOf(member, id))));
+                .map(raft -> refusalOfRaftRequest(raft, headers))
+                .orElseGet(() -> sender.flatMap(member -> refusalOf(member, headers))));
   }
 
   /** Returns the name that the caller gives in its headers, if any. */
@@ -143,12 +173,22 @@ public final class DirectoryGate implements ServerInterceptor {
         .map(name -> new String(name, StandardCharsets.UTF_8));
   }
 
-  // Ratis ignores the recipient's name. A restored node at an old member's address would follow the
-  // old cluster's leader, for which it has no recorded id.
-  private Optional<Status> refusalOfRaftRequest(RaftRpcRequestProto request, byte @Nullable [] id) {
+  private Optional<Status> refusalOfRaftRequest(RaftRpcRequestProto request, Metadata headers) {
+    // Ratis ignores the recipient's name. A restored node at an old member's address would follow
+    // the old cluster's leader, for which it has no recorded id.
     String recipient = request.getReplyId().toStringUtf8();
-    return recipient.equals(node)
-        ? refusalOf(request.getRequestorId().toStringUtf8(), id)
-        : refusal("the Raft request reached node %s (expected %s)".formatted(node, recipient));
+    if (!recipient.equals(node)) {
+      return refusal("the Raft request reached node %s (expected %s)".formatted(node, recipient));
+    }
+    // The first leader of another cluster has no DUID yet. A member that has joined this one has.
+    String sender = request.getRequestorId().toStringUtf8();
+    byte[] duid = headers.get(CLUSTER_DUID);
+    if (duid != null
+        && duid.length == 0
+        && !clusterDuid.isEmpty()
+        && knownMembers.directoryId(sender).isEmpty()) {
+      return refusal("%s has a cluster's data, and does not know %s".formatted(node, sender));
+    }
+    return refusalOf(sender, headers);
   }
 }

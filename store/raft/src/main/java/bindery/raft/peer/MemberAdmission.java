@@ -4,6 +4,7 @@ import bindery.model.Bytes;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.InviteRequest;
+import bindery.peer.v1.Progress;
 import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.DirectoryMarker;
 import bindery.raft.storage.KnownMembers;
@@ -44,10 +45,10 @@ import org.slf4j.LoggerFactory;
  * loses its leader before every member has the first entry (a second or two after bootstrap) waits
  * for that leader to return.
  *
- * <p>Limits: a replaced directory is admitted if no reachable member ever saw the original, which
- * requires a member that has been down since bootstrap as well as a lost disk. Members forget an id
- * when they see its node leave the Raft configuration. One that was down then keeps rejecting the
- * name, so a new machine should get a new name.
+ * <p>Members pass their records on in heartbeats, so one that has missed a join knows the directory
+ * too. Limits: a replaced directory is admitted if no reachable member has heard of the original.
+ * Members forget an id when they see its node leave the Raft configuration. One that was down then
+ * keeps rejecting the name, so a new machine should get a new name.
  */
 public final class MemberAdmission implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger(MemberAdmission.class);
@@ -119,6 +120,19 @@ public final class MemberAdmission implements ServerInterceptor {
     return verdict;
   }
 
+  /** Checks the sender of a heartbeat or of its reply, which also shows the DUID of its cluster. */
+  public Verdict verify(Identity other, Progress theirs) throws IOException {
+    // Another directory is the more useful finding: usually a disk was not mounted.
+    return gate.isOtherCluster(theirs.getClusterDuid().toByteArray()) && !hasOtherDirectory(other)
+        ? Verdict.OTHER_CLUSTER
+        : verify(other);
+  }
+
+  private boolean hasOtherDirectory(Identity other) {
+    Bytes id = Bytes.of(other.getFolder().toByteArray());
+    return !knownMembers.directoryId(other.getNode()).orElse(id).equals(id);
+  }
+
   /**
    * Returns the verdict that a node would get if it named this cluster, and records nothing.
    * Unspecified for a node that names a cluster.
@@ -130,10 +144,7 @@ public final class MemberAdmission implements ServerInterceptor {
     if (!isMemberOrJoining(other.getNode())) {
       return Verdict.NOT_A_MEMBER;
     }
-    Bytes id = Bytes.of(other.getFolder().toByteArray());
-    return knownMembers.directoryId(other.getNode()).orElse(id).equals(id)
-        ? Verdict.WELCOME
-        : Verdict.OTHER_FOLDER;
+    return hasOtherDirectory(other) ? Verdict.OTHER_FOLDER : Verdict.WELCOME;
   }
 
   private Verdict verifyMember(Identity other) throws IOException {
@@ -155,6 +166,18 @@ public final class MemberAdmission implements ServerInterceptor {
           name);
     }
     return Verdict.OTHER_FOLDER;
+  }
+
+  /** Records the directories that another member knows, for the members that have none here. */
+  void learnDirectories(Map<String, ByteString> recorded) throws IOException {
+    for (Map.Entry<String, ByteString> each : recorded.entrySet()) {
+      String name = each.getKey();
+      if (isMember.test(name)
+          && !name.equals(directory.marker().node())
+          && knownMembers.directoryId(name).isEmpty()) {
+        var unused = knownMembers.recognize(name, Bytes.of(each.getValue().toByteArray()));
+      }
+    }
   }
 
   boolean isMemberOrJoining(String name) {

@@ -44,6 +44,15 @@ public final class Peers implements AutoCloseable {
     update(members);
   }
 
+  /** Adds the members that are not listed yet, and returns whether there were any. */
+  public synchronized boolean addAll(List<Member> others) {
+    List<Member> all = new ArrayList<>(members);
+    others.stream().filter(member -> !isMember(member.name())).forEach(all::add);
+    boolean hasGrown = all.size() > members.size();
+    update(all); // closes no client
+    return hasGrown;
+  }
+
   /** Sets the members, and closes the clients of those that were removed or have a new address. */
   public void update(List<Member> newMembers) {
     List<PeerClient> obsolete = new ArrayList<>();

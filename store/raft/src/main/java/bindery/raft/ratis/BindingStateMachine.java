@@ -7,6 +7,7 @@ import bindery.raft.checkpoint.StartupRecovery;
 import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.storage.ApplyMarkerFile;
 import bindery.raft.storage.LogRetention;
+import bindery.raft.storage.RaftConfigurationFile;
 import bindery.raft.storage.RaftLogFiles;
 import bindery.raft.storage.SegmentDirectorySync;
 import bindery.raft.storage.SkippedEntries;
@@ -15,8 +16,10 @@ import bindery.store.model.AppliedIndex;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -25,6 +28,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -32,8 +36,10 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
@@ -69,7 +75,7 @@ public final class BindingStateMachine extends BaseStateMachine {
 
     void onShutdown();
 
-    /** Called when a configuration with these members is committed. */
+    /** Called when a configuration is committed, with the names that may still be members. */
     void onMembersChanged(Set<String> names);
 
     /**
@@ -345,10 +351,14 @@ public final class BindingStateMachine extends BaseStateMachine {
 
   // A joining node is a learner. A checkpoint brings it up to date sooner than a long log.
   private boolean isVoter() {
+    return currentConfiguration().filter(members -> members.getPeer(getId()) != null).isPresent();
+  }
+
+  private Optional<RaftConfiguration> currentConfiguration() {
     try {
-      return getServer().join().getDivision(getGroupId()).getRaftConf().getPeer(getId()) != null;
+      return Optional.of(getServer().join().getDivision(getGroupId()).getRaftConf());
     } catch (IOException e) {
-      return false; // Ratis is stopping
+      return Optional.empty(); // Ratis is stopping
     }
   }
 
@@ -398,17 +408,42 @@ public final class BindingStateMachine extends BaseStateMachine {
   @Override
   public void notifyConfigurationChanged(
       long term, long index, RaftConfigurationProto configuration) {
-    metadataRepair.setConfiguration(
+    LogEntryProto entry =
         LogEntryProto.newBuilder()
             .setTerm(term)
             .setIndex(index)
             .setConfigurationEntry(configuration)
-            .build());
-    listener.onMembersChanged(
-        Stream.concat(
-                configuration.getPeersList().stream(), configuration.getListenersList().stream())
-            .map(peer -> peer.getId().toStringUtf8())
-            .collect(Collectors.toSet()));
+            .build();
+    metadataRepair.setConfiguration(entry);
+    // Term 0 marks the leader's configuration in a request to fetch a checkpoint.
+    if (term > 0 && index > store.applied().index()) {
+      try {
+        store.applyRaftConfiguration(RaftConfigurationFile.toRow(entry));
+      } catch (RuntimeException e) {
+        fatal.report("cannot apply Raft log entry " + index, e);
+        throw e;
+      }
+      waiters.advanceTo(index);
+    }
+    listener.onMembersChanged(membersAfter(configuration));
+  }
+
+  // During a replay, Ratis already has later configurations, whose new members must stay known.
+  private Set<String> membersAfter(RaftConfigurationProto applied) {
+    Set<String> members = new HashSet<>();
+    currentConfiguration()
+        .map(latest -> LogProtoUtils.toRaftConfigurationProtoBuilder(latest).build())
+        .ifPresent(
+            latest -> members.addAll(names(latest.getPeersList(), latest.getListenersList())));
+    members.removeAll(names(applied.getOldPeersList(), applied.getOldListenersList()));
+    members.addAll(names(applied.getPeersList(), applied.getListenersList()));
+    return members;
+  }
+
+  private static Set<String> names(List<RaftPeerProto> voters, List<RaftPeerProto> learners) {
+    return Stream.concat(voters.stream(), learners.stream())
+        .map(peer -> peer.getId().toStringUtf8())
+        .collect(Collectors.toSet());
   }
 
   @Override

@@ -153,7 +153,7 @@ final class FollowerAppender extends GrpcLogAppender {
 
   // Ratis does not resend an entry whose reply was lost, because the reply to the next one covers
   // it. But a new leader appends nothing until the first entry of its term is committed. No other
-  // entry is resent, because a follower acknowledges a duplicate without waiting for its disk.
+  // entry is resent, because a follower of 2.0.0 acknowledges a duplicate before its fsync.
   private void resendFirstEntryIfReplyIsLost() {
     if (!window.isEmpty() || getServer().getInfo().isLeaderReady()) {
       return;

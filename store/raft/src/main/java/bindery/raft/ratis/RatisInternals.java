@@ -6,6 +6,8 @@ import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +39,18 @@ public enum RatisInternals {
   ELECTION("server.impl.RoleInfo", "leaderElection"),
   ELECTION_STOPPED("server.impl.LeaderElection", "stopped"),
   FOLLOWER_CATCH_UP("server.impl.FollowerInfoImpl", "catchUp", List.of()),
+  SET_ROLE("server.impl.RaftServerImpl", "setRole", List.of(RaftPeerRole.class, Object.class)),
+  START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
+
+  BECOME_FOLLOWER(
+      "server.impl.RaftServerImpl",
+      "changeToFollowerAndPersistMetadata",
+      List.of(long.class, boolean.class, Object.class)),
+  IS_LEADER_VALID("server.impl.FollowerState", "isCurrentLeaderValid", List.of()),
+  LAST_ENTRY("server.impl.ServerState", "getLastEntry", List.of()),
+  VOTED_FOR("server.impl.ServerState", "getVotedFor", List.of()),
+  GRANT_VOTE("server.impl.ServerState", "grantVote", List.of(RaftPeerId.class)),
+  PERSIST_VOTE("server.impl.ServerState", "persistMetadata", List.of()),
 
   CLIENT_EVENT_LOOP("grpc.server.GrpcServicesImpl", "clientWorkers"),
   MAIN_CHANNEL("grpc.server.GrpcServerProtocolClient", "channel"),
@@ -111,15 +125,15 @@ public enum RatisInternals {
 
   /** Calls a method that never returns null, and returns its result. */
   Object call(Object owner, Object... arguments) {
-    return Objects.requireNonNull(invoke(owner, arguments), memberName);
+    return Objects.requireNonNull(callNullable(owner, arguments), memberName);
   }
 
   /** Calls a method, and discards its result. */
   void run(Object owner, Object... arguments) {
-    var unused = invoke(owner, arguments);
+    var unused = callNullable(owner, arguments);
   }
 
-  private @Nullable Object invoke(Object owner, Object[] arguments) {
+  @Nullable Object callNullable(Object owner, Object... arguments) {
     try {
       return ((Method) member()).invoke(owner, arguments);
     } catch (ReflectiveOperationException e) {

@@ -6,6 +6,7 @@ import bindery.base.DirectReader;
 import bindery.base.DurableFiles;
 import bindery.raft.model.PeriodicTask;
 import bindery.raft.storage.DiskReserve;
+import bindery.raft.storage.RaftConfigurationFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -20,7 +21,6 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadata;
-import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,18 +48,11 @@ public final class RatisMetadataRepair implements PeriodicTask {
 
   void setStorage(RaftStorage openedStorage) throws IOException {
     storage = openedStorage;
-    Path file = logDirectory.resolve("raft-meta.conf");
-    if (Files.exists(file) && Files.size(file) > 0) {
-      try {
-        configuration = LogEntryProto.parseFrom(Files.readAllBytes(file));
-      } catch (InvalidProtocolBufferException ignored) {
-        // Ratis logs this, and takes the configuration from its log.
-      }
-    }
+    configuration = RaftConfigurationFile.read(logDirectory).orElse(null);
   }
 
   /** Records the configuration that Ratis should have written. */
-  void setConfiguration(LogEntryProto entry) {
+  public void setConfiguration(LogEntryProto entry) {
     configuration = entry;
   }
 
@@ -72,7 +65,7 @@ public final class RatisMetadataRepair implements PeriodicTask {
     }
     LogEntryProto entry = configuration;
     if (entry != null) {
-      repairIfEmpty(logDirectory.resolve("raft-meta.conf"), entry::toByteArray);
+      repairIfEmpty(RaftConfigurationFile.path(logDirectory), entry::toByteArray);
     }
   }
 
@@ -127,7 +120,7 @@ public final class RatisMetadataRepair implements PeriodicTask {
     if (entry == null) {
       return;
     }
-    Path file = logDirectory.resolve("raft-meta.conf");
+    Path file = RaftConfigurationFile.path(logDirectory);
     try (FileChannel channel = openOrCreate(file)) {
       // Ratis uses a new configuration before it saves it.
       if (!Arrays.equals(DirectReader.readOrEmpty(file), entry.toByteArray())

@@ -75,6 +75,11 @@ public final class KnownMembers {
     return Optional.ofNullable(directoryIds.get(name));
   }
 
+  /** Returns all recorded ids by name. Never blocks. */
+  public Map<String, Bytes> all() {
+    return Map.copyOf(directoryIds);
+  }
+
   public synchronized void retain(Set<String> names) throws IOException {
     if (directoryIds.keySet().retainAll(names)) {
       write();

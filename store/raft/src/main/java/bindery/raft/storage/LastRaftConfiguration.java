@@ -2,15 +2,14 @@ package bindery.raft.storage;
 
 import bindery.base.Member;
 import bindery.base.Quorum;
+import bindery.store.row.RaftConfigurationRow;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -32,37 +31,44 @@ public record LastRaftConfiguration(
 
   /** Reads the newest configuration from Ratis's file and the log. Throws if neither has one. */
   public static LastRaftConfiguration read(Path logDirectory, RaftLogFiles log) throws IOException {
-    LogEntryProto[] last = {readConfigurationFile(logDirectory)};
+    return read(logDirectory, log, Optional.empty());
+  }
+
+  /** Also considers the configuration of the node's store. */
+  static LastRaftConfiguration read(
+      Path logDirectory, RaftLogFiles log, Optional<RaftConfigurationRow> stored)
+      throws IOException {
+    List<LogEntryProto> entries = new ArrayList<>();
+    RaftConfigurationFile.read(logDirectory).ifPresent(entries::add);
     var unused =
         log.read(
             0,
             entry -> {
-              if (entry.hasConfigurationEntry() && entry.getIndex() >= last[0].getIndex()) {
-                last[0] = entry;
+              if (entry.hasConfigurationEntry()) {
+                entries.add(entry);
               }
             });
-    RaftConfigurationProto configuration = last[0].getConfigurationEntry();
-    if (configuration.getPeersCount() == 0) {
-      throw new IOException(
-          logDirectory
-              + " contains no list of members (expected the data directory of a node that was a"
-              + " member); use another member's data directory, or restore a snapshot");
-    }
+    stored.map(RaftConfigurationFile::toEntry).ifPresent(entries::add);
+    return entries.stream()
+        .reduce((one, next) -> next.getIndex() >= one.getIndex() ? next : one)
+        .map(LastRaftConfiguration::of)
+        .orElseThrow(
+            () ->
+                new IOException(
+                    logDirectory
+                        + " contains no list of members (expected the data directory of a node that"
+                        + " was a member); use another member's data directory, or restore a"
+                        + " snapshot"));
+  }
+
+  public static LastRaftConfiguration of(LogEntryProto entry) {
+    RaftConfigurationProto configuration = entry.getConfigurationEntry();
     List<Member> learners = new ArrayList<>(members(configuration.getListenersList(), true));
     learners.addAll(members(configuration.getOldListenersList(), true));
     return new LastRaftConfiguration(
         members(configuration.getPeersList(), false),
         members(configuration.getOldPeersList(), false),
         learners);
-  }
-
-  private static LogEntryProto readConfigurationFile(Path logDirectory) throws IOException {
-    Path file = logDirectory.resolve("raft-meta.conf"); // in Ratis's format
-    try (InputStream in = Files.newInputStream(file)) {
-      return LogEntryProto.parseFrom(in);
-    } catch (NoSuchFileException e) {
-      return LogEntryProto.getDefaultInstance();
-    }
   }
 
   private static List<Member> members(List<RaftPeerProto> peers, boolean areLearners) {

@@ -3,12 +3,15 @@ package bindery.raft.checkpoint;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.FreePorts;
 import bindery.TestThreads;
 import bindery.base.DurableFiles;
+import bindery.base.LocalUsers;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
+import bindery.raft.peer.MemberDiscovery;
 import bindery.raft.peer.Peers;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.CheckpointProvider;
@@ -329,8 +332,11 @@ public class CheckpointFetcherTest {
       throws IOException {
     KnownMembers knownMembers = KnownMembers.open(data.path());
     DirectoryGate gate = new DirectoryGate(data.marker(), knownMembers);
-    return new CheckpointFetcher(
-        data, peers, new MemberAdmission(data, knownMembers, gate, peers::isMember), nanos);
+    MemberAdmission admission = new MemberAdmission(data, knownMembers, gate, peers::isMember);
+    MemberDiscovery discovery =
+        new MemberDiscovery(
+            admission.identity(), FreePorts.nextAddress(), peers.security(), LocalUsers.ALL);
+    return new CheckpointFetcher(data, peers, admission, discovery, nanos);
   }
 
   // The log's entries up to that index were then never committed.

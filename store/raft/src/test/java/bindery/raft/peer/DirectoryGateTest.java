@@ -102,6 +102,32 @@ final class DirectoryGateTest {
   }
 
   @Test
+  void calls_ofAnotherCluster_areRefusedInBothDirections() throws Exception {
+    DirectoryGate n2 = otherGate("n2", 2);
+    gate.setClusterDuid(id(1));
+    n2.setClusterDuid(id(2));
+
+    assertThatThrownBy(() -> vote("n2", List.of(n2.forCallsTo("n1")), "n1", List.of(gate)))
+        .hasMessageContaining("two clusters");
+    assertThat(handled).hasValue(0);
+    assertThatThrownBy(() -> vote("n1", List.of(gate.forCallsTo("n2")), "n2", List.of(n2)))
+        .hasMessageContaining("two clusters");
+  }
+
+  @Test
+  void calls_senderWithoutData_passOnlyIfItIsKnown() throws Exception {
+    DirectoryGate n2 = otherGate("n2", 2);
+    DirectoryGate n4 = otherGate("n4", 4);
+    gate.setClusterDuid(id(1));
+
+    assertThatThrownBy(() -> vote("n4", List.of(n4.forCallsTo("n1")), "n1", List.of(gate)))
+        .hasMessageContaining("does not know n4");
+    assertThat(vote("n2", List.of(n2.forCallsTo("n1")), "n1", List.of(gate))).isEqualTo(TERM);
+    assertThat(vote("n1", List.of(gate.forCallsTo("n4")), "n4", List.of(n4))).isEqualTo(TERM);
+    assertThat(vote("n4", List.of(), "n1", List.of(gate))).as("as from 2.0.0").isEqualTo(TERM);
+  }
+
+  @Test
   void refusedMembers_memberRemoved_isEmpty() throws Exception {
     gate.onHeartbeat(identity("n2", 9));
     known.retain(Set.of("n1"));

@@ -7,6 +7,7 @@ import bindery.raft.storage.StartsFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,31 @@ final class RevertDetectorTest {
 
   private static Starts startN2(Path directory) throws IOException {
     return new RevertDetector("n2", new StartsFile(directory)).report();
+  }
+
+  @Test
+  void learnStarts_memberThatMissedAJoin_noticesARevert(@TempDir Path directory)
+      throws IOException {
+    n1.onReply("n2", original, /* hasData= */ true);
+    RevertDetector n3 = new RevertDetector("n3", new StartsFile(directory));
+
+    n3.learnStarts(n1.report(), List.of("n1", "n2"));
+
+    n3.onRequest("n2", copy);
+    assertThat(n3.mayVoteFor("n2")).isFalse();
+  }
+
+  @Test
+  void onUnlistedRequest_senderKnowsALaterStart_blocksOnlyItsOwnVotes(@TempDir Path directory)
+      throws IOException {
+    RevertDetector reverted = new RevertDetector("n2", new StartsFile(directory));
+    assertThat(reverted.mayVoteFor("n4")).isFalse();
+
+    reverted.onUnlistedRequest("n1", n1.report());
+    reverted.onUnlistedRequest("n4", Starts.getDefaultInstance());
+
+    assertThat(reverted.mayVoteFor("n1")).isFalse();
+    assertThat(reverted.mayVoteFor("n4")).isTrue();
   }
 
   @Test

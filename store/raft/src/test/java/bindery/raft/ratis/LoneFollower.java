@@ -94,10 +94,11 @@ final class LoneFollower implements AutoCloseable {
             .build()
             .start();
     gate = new AppendGate(group);
+    LaggingVoter voter = new LaggingVoter();
     VoteSync votes = new VoteSync(directory, path -> voteSyncer.sync(path));
     Parameters parameters = new Parameters();
     GrpcConfigKeys.Server.setServicesCustomizer(
-        parameters, (port, types) -> port.intercept(gate).intercept(votes));
+        parameters, (port, types) -> port.intercept(voter).intercept(gate).intercept(votes));
     server =
         RaftServer.newBuilder()
             .setServerId(RaftPeerId.valueOf(NAME))
@@ -109,6 +110,7 @@ final class LoneFollower implements AutoCloseable {
     gate.attach(server);
     server.start();
     division = server.getDivision(group);
+    voter.attach(division);
     log = division.getRaftLog();
     channel = connect(server.getServerRpc().getInetSocketAddress().getPort());
     awaitReply(append("n1", 1, TermIndex.INITIAL_VALUE, members(1, 0, NAME, "n1", "n3")));

@@ -68,6 +68,11 @@ class RatisLearnersTest {
       RaftServer.Division division, Member leader, Member learner) {
     RaftConfigurationProto voters =
         RaftConfigurationProto.newBuilder().addPeers(peer(leader)).addPeers(peer(learner)).build();
+    return firstEntry(division, leader, learner, voters);
+  }
+
+  static AppendEntriesRequestProto firstEntry(
+      RaftServer.Division division, Member leader, Member learner, RaftConfigurationProto members) {
     return AppendEntriesRequestProto.newBuilder()
         .setServerRequest(
             RaftRpcRequestProto.newBuilder()
@@ -78,11 +83,19 @@ class RatisLearnersTest {
                         .setId(division.getMemberId().getGroupId().toByteString())))
         .setLeaderTerm(1)
         .setLeaderCommit(-1)
-        .addEntries(LogEntryProto.newBuilder().setTerm(1).setIndex(0).setConfigurationEntry(voters))
+        .addEntries(entry(1, 0, members))
         .build();
   }
 
-  private static RaftPeerProto peer(Member member) {
+  static LogEntryProto entry(long term, long index, RaftConfigurationProto members) {
+    return LogEntryProto.newBuilder()
+        .setTerm(term)
+        .setIndex(index)
+        .setConfigurationEntry(members)
+        .build();
+  }
+
+  static RaftPeerProto peer(Member member) {
     return RaftPeer.newBuilder()
         .setId(member.name())
         .setAddress(member.address())
