@@ -218,6 +218,18 @@ public final class TestCluster implements AutoCloseable {
     return replica;
   }
 
+  /** Starts a replica that belongs to no {@code TestCluster}. */
+  public static Replica startReplica(
+      ReplicaOptions options, Consumer<String> onFatal, Duration proposalTimeout, DiskProbe probe)
+      throws IOException {
+    return Replica.start(options, onFatal, proposalTimeout, directory -> probe, Instant::now);
+  }
+
+  /** Like {@link #crash}, for a replica of {@link #startReplica}. */
+  public static void crashReplica(Replica replica) {
+    closeCompletely(replica.identity().node(), replica.parts()::close);
+  }
+
   public Replica get(String node) {
     return Objects.requireNonNull(running.get(node), node);
   }

@@ -11,7 +11,7 @@ import java.util.Optional;
 public final class TestReplicaOptions {
   private TestReplicaOptions() {}
 
-  static ReplicaOptions of(ReplicaOptions.MemberIdentity identity, ReplicaOptions.Timing timing) {
+  public static ReplicaOptions of(ReplicaOptions.MemberIdentity identity, ReplicaOptions.Timing timing) {
     return new ReplicaOptions(
         identity,
         timing,
