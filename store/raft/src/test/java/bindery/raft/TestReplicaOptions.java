@@ -11,7 +11,8 @@ import java.util.Optional;
 public final class TestReplicaOptions {
   private TestReplicaOptions() {}
 
-  public static ReplicaOptions of(ReplicaOptions.MemberIdentity identity, ReplicaOptions.Timing timing) {
+  public static ReplicaOptions of(
+      ReplicaOptions.MemberIdentity identity, ReplicaOptions.Timing timing) {
     return new ReplicaOptions(
         identity,
         timing,

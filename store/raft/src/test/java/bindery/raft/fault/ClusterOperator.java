@@ -6,6 +6,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import bindery.base.Member;
 import bindery.raft.Replica;
 import bindery.raft.TestCluster;
+import bindery.raft.fault.SupervisedCluster.Violation;
 import bindery.raft.model.MemberChange;
 import bindery.raft.ratis.RatisServer;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Changes the members and the leader of a {@link SupervisedCluster}, and purges its logs. */
 final class ClusterOperator {
@@ -24,6 +26,7 @@ final class ClusterOperator {
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(15);
   private static final Duration HANDOVER_RETRY_DELAY = Duration.ofMillis(700);
   private static final int ATTEMPTS_MAX = 3;
+  private static final int CHANGES_MAX = 30;
   private static final int SEGMENT_BYTES = 64 << 10;
   private static final int KEPT_ENTRIES = 5;
 
@@ -42,21 +45,23 @@ final class ClusterOperator {
 
   /** Requests changes until exactly these members are committed, whatever was requested before. */
   void changeMembers(Set<Integer> voters, Set<Integer> learners) {
-    eventually(
-        "the members have not changed",
-        () -> {
-          // Each request adds, promotes or removes a node.
-          for (int i = 0; i < SupervisedCluster.NODES_MAX; i++) {
+    AtomicBoolean isDone = new AtomicBoolean();
+    for (int changes = 0; !isDone.get(); changes++) {
+      if (changes == CHANGES_MAX) {
+        throw new Violation("the members are not right after " + changes + " successful changes");
+      }
+      eventually(
+          "the members have not changed",
+          () -> {
             Replica leader = cluster.leader();
             Optional<MemberChange> next =
                 nextChange(leader, committedMembers(leader), voters, learners);
-            if (next.isEmpty()) {
-              return;
+            if (next.isPresent()) {
+              result(leader.changeMembers(next.get()));
             }
-            result(leader.changeMembers(next.get()));
-          }
-          throw new AssertionError("successful changes have no effect");
-        });
+            isDone.set(next.isEmpty());
+          });
+    }
   }
 
   // The leader lists the new members as soon as a change begins. Until it ends, a majority of the

@@ -21,13 +21,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link FaultPlan} of each seed on its own cluster. A seed mostly waits for timeouts, so
- * several run at once; the system property {@code faults.parallel} sets how many.
+ * several run at once; the system property {@code fault.parallel} sets how many.
  *
  * <p>A seed fixes the steps, but not the timing of the threads. A failure can need several runs to
  * repeat.
  */
 final class CombinedFaults {
-  private static final int PARALLEL = Integer.getInteger("faults.parallel", 10);
+  private static final int PARALLEL = Integer.getInteger("fault.parallel", 10);
 
   private CombinedFaults() {}
 
@@ -66,7 +66,7 @@ final class CombinedFaults {
       }
       long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
       System.out.println("seed " + seed + " passed in " + seconds + " s");
-      if (Boolean.getBoolean("faults.verbose")) {
+      if (Boolean.getBoolean("fault.verbose")) {
         System.out.println(cluster.describe());
       }
       return Optional.empty();
@@ -78,10 +78,12 @@ final class CombinedFaults {
     Testbed testbed = new Testbed(cluster, new ClusterOperator(cluster), checker);
     for (Step step : FaultPlan.generate(seed)) {
       cluster.log(step.description());
-      checker.sendUpdates();
+      if (step.isUnderLoad()) {
+        checker.sendUpdates();
+      }
       step.action().run(testbed);
     }
-    if (cluster.links().hasAnonymousCaller()) {
+    if (cluster.hasAnonymousCaller()) {
       throw new IllegalStateException("SimulatedLinks has not recognized a connection's caller");
     }
   }

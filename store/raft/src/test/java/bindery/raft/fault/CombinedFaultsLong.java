@@ -10,8 +10,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a range of seeds of {@link CombinedFaults}, for {@code deploy/fault combined}. */
 final class CombinedFaultsLong {
-  private static final long FIRST = Long.getLong("faults.seed", 1);
-  private static final int COUNT = Integer.getInteger("faults.count", 300);
+  private static final long FIRST = Long.getLong("fault.seed", 1);
+  private static final int COUNT = Integer.getInteger("fault.count", 300);
 
   @Test
   void rangeOfSeeds_violatesNoGuarantee(@TempDir Path directory) throws Exception {

@@ -18,8 +18,8 @@ import java.util.concurrent.TimeUnit;
  * repeated or undone until it has the planned outcome.
  *
  * <p>In each round, a member is absent while the members change. Its store may break, and the logs
- * may be purged. It returns, either while the leader still runs or only afterwards. Then only a bare
- * majority runs, which usually has that member and lacks the leader.
+ * may be purged. It returns, either while the leader still runs or only afterwards. Then only a
+ * bare majority runs, which usually has that member and lacks the leader.
  *
  * <p>The plan asks only for what Raft can promise. No node loses its log or its vote. A node whose
  * store is broken starts while the others run, because its purged entries may exist nowhere else.
@@ -36,7 +36,12 @@ final class FaultPlan {
     void run(Testbed testbed) throws Exception;
   }
 
-  record Step(String description, Action action) {}
+  /**
+   * Describes one step.
+   *
+   * @param isUnderLoad whether each running node has an update in flight when the step begins
+   */
+  record Step(String description, boolean isUnderLoad, Action action) {}
 
   private final Random random;
   private final List<Step> steps = new ArrayList<>();
@@ -119,14 +124,15 @@ final class FaultPlan {
       pass(500);
     }
     Outage outage = chance(25) ? Outage.KILL : pick(List.of(Outage.values()));
-    add(outage + " of " + absent, test -> test.cluster().inject(outage, absent));
+    addUnderLoad(outage + " of " + absent, test -> test.cluster().inject(outage, absent));
     Set<Integer> present = without(after, absent);
     if (before.size() == VOTERS_MAX && after.size() == VOTERS_MAX && chance(40)) {
       int second = pick(present.stream().filter(before::contains).toList());
       add("KILL of " + second, test -> test.cluster().inject(Outage.KILL, second));
       present = without(present, second);
     }
-    add("change the voters to " + after, test -> test.operator().changeMembers(after, Set.of()));
+    addUnderLoad(
+        "change the voters to " + after, test -> test.operator().changeMembers(after, Set.of()));
     voters = after;
     return present;
   }
@@ -166,7 +172,7 @@ final class FaultPlan {
     checkMembers(Set.of(node));
     add("begin to promote " + node, test -> test.operator().beginChange(after));
     pass(300);
-    add("ISOLATION of " + node, test -> test.cluster().inject(Outage.ISOLATION, node));
+    addUnderLoad("ISOLATION of " + node, test -> test.cluster().inject(Outage.ISOLATION, node));
     add(
         "finish the promotion, and end the isolation if that needs it",
         test -> {
@@ -202,12 +208,12 @@ final class FaultPlan {
     if (choice < 25 && isMember) {
       checkMembers(Set.of(returned));
     } else if (choice < 45 && isMember) {
-      add("hand over to " + returned, test -> test.operator().handOver(returned));
+      addUnderLoad("hand over to " + returned, test -> test.operator().handOver(returned));
     } else if (choice < 60) {
       add("cut from " + other + " to " + returned, test -> test.cluster().cut(other, returned));
     } else if (choice < 80) {
       Outage outage = pick(List.of(Outage.values()));
-      add(outage + " of " + other, test -> test.cluster().inject(outage, other));
+      addUnderLoad(outage + " of " + other, test -> test.cluster().inject(outage, other));
     }
     pass(1_500);
   }
@@ -222,7 +228,7 @@ final class FaultPlan {
       ranking.add(0, absent);
     }
     Set<Integer> majority = new TreeSet<>(ranking.subList(0, Quorum.of(voters.size())));
-    add("kill all except " + majority, test -> test.cluster().killAllExcept(majority));
+    addUnderLoad("kill all except " + majority, test -> test.cluster().killAllExcept(majority));
     heal(majority);
     add("check that an update is accepted", test -> test.checker().checkAcceptsUpdate());
     add("check the answers of " + majority, test -> test.checker().checkAnswers(majority));
@@ -256,11 +262,15 @@ final class FaultPlan {
   // Lets a fault last, or selects the moment of the next one.
   private void pass(int millisMax) {
     int millis = random.nextInt(millisMax);
-    add("wait " + millis + " ms", test -> TimeUnit.MILLISECONDS.sleep(millis));
+    addUnderLoad("wait " + millis + " ms", test -> TimeUnit.MILLISECONDS.sleep(millis));
   }
 
   private void add(String description, Action action) {
-    steps.add(new Step(description, action));
+    steps.add(new Step(description, /* isUnderLoad= */ false, action));
+  }
+
+  private void addUnderLoad(String description, Action action) {
+    steps.add(new Step(description, /* isUnderLoad= */ true, action));
   }
 
   private boolean chance(int percent) {

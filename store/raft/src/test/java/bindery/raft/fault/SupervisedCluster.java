@@ -46,10 +46,11 @@ final class SupervisedCluster implements AutoCloseable {
   static final int NODES_MAX = 9;
 
   /** The time after which a condition counts as failed. A healthy cluster needs a few seconds. */
-  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("faults.timeout", 120));
+  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("fault.timeout", 120));
 
-  private static final Timing TIMING = new Timing(Duration.ofMillis(500), Duration.ofSeconds(2));
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  // A shorter election timeout costs CPU time for heartbeats, and saves little of the duration.
+  private static final Timing TIMING = new Timing(Duration.ofSeconds(1), Duration.ofSeconds(2));
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
   private static final AtomicInteger CLUSTERS = new AtomicInteger();
   private static final List<Integer> PORTS = new ArrayList<>();
 
@@ -128,8 +129,8 @@ final class SupervisedCluster implements AutoCloseable {
     return leader.orElseThrow(() -> new AssertionError("no leader"));
   }
 
-  SimulatedLinks links() {
-    return links;
+  boolean hasAnonymousCaller() {
+    return links.hasAnonymousCaller();
   }
 
   /** Creates the cluster, and waits until each voter has its first entry. */
