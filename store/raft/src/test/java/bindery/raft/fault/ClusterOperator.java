@@ -57,10 +57,21 @@ final class ClusterOperator {
             Optional<MemberChange> next =
                 nextChange(leader, committedMembers(leader), voters, learners);
             if (next.isPresent()) {
-              result(leader.changeMembers(next.get()));
+              request(leader, next.get());
             }
             isDone.set(next.isEmpty());
           });
+    }
+  }
+
+  // A leader that can call the others, but whose replies are lost, commits updates and can win each
+  // election. But a new member cannot fetch its store, so no change is promised under that leader.
+  private void request(Replica leader, MemberChange change) throws Exception {
+    try {
+      result(leader.changeMembers(change));
+    } catch (ExecutionException | TimeoutException e) {
+      cluster.isolateIfRepliesAreLost(leader.identity().node());
+      throw e;
     }
   }
 

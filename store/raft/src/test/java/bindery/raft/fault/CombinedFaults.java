@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link FaultPlan} of each seed on its own cluster. A seed mostly waits for timeouts, so
- * several run at once; the system property {@code fault.parallel} sets how many.
+ * several run at once; the system property {@code fault.parallel} sets how many. {@code
+ * fault.verbose} also prints the steps of the seeds that pass.
  *
  * <p>A seed fixes the steps, but not the timing of the threads. A failure can need several runs to
  * repeat.

@@ -78,6 +78,7 @@ final class SupervisedCluster implements AutoCloseable {
   private final String host;
   private final SimulatedLinks links = new SimulatedLinks();
   private final Map<Integer, SupervisedReplica> nodes = new TreeMap<>();
+  private final Set<String> nodesWithLostReplies = new TreeSet<>();
   private final List<String> history = new CopyOnWriteArrayList<>();
   private final long startNanos = System.nanoTime();
 
@@ -183,11 +184,24 @@ final class SupervisedCluster implements AutoCloseable {
         node(node).pause();
       }
       case FULL_DISK -> node(node).setDiskFull(true);
-      case ISOLATION ->
-          links.hold(traffic -> traffic.from().equals(name) || traffic.to().equals(name));
+      case ISOLATION -> isolate(name);
       case INBOUND_CUT -> links.hold(traffic -> traffic.to().equals(name));
       case OUTBOUND_CUT -> links.hold(traffic -> traffic.from().equals(name));
-      case LOST_REPLIES -> links.hold(traffic -> traffic.from().equals(name) && traffic.isReply());
+      case LOST_REPLIES -> {
+        nodesWithLostReplies.add(name);
+        links.hold(traffic -> traffic.from().equals(name) && traffic.isReply());
+      }
+    }
+  }
+
+  private void isolate(String name) {
+    links.hold(traffic -> traffic.from().equals(name) || traffic.to().equals(name));
+  }
+
+  void isolateIfRepliesAreLost(String name) {
+    if (nodesWithLostReplies.remove(name)) {
+      log("  isolate " + name + ", which leads although its replies are lost");
+      isolate(name);
     }
   }
 
@@ -202,6 +216,7 @@ final class SupervisedCluster implements AutoCloseable {
       node.setDiskFull(false);
       node.resume();
     }
+    nodesWithLostReplies.clear();
     links.heal(deliversLate);
     started.forEach(node -> node(node).start());
   }
