@@ -57,18 +57,25 @@ final class FaultCluster implements AutoCloseable {
   private static final int EXITS_MAX = 2;
 
   private final PackagedProgram program;
+  private final PackagedProgram initialProgram;
   private final Path directory;
   private final FaultRunReport report;
   private final SimulatedNetwork network;
   private final Map<Integer, SupervisedNode> nodes = new HashMap<>();
   private final Map<Integer, LoopDisk> disks = new HashMap<>();
+  private final Map<Integer, PackagedProgram> programs = new HashMap<>();
   private int nameCounter;
   private volatile boolean isClosed;
   private final Thread supervisor = new Thread(this::supervise, "supervisor");
 
-  private FaultCluster(PackagedProgram program, Path directory, FaultRunReport report)
+  private FaultCluster(
+      PackagedProgram program,
+      PackagedProgram initialProgram,
+      Path directory,
+      FaultRunReport report)
       throws IOException {
     this.program = program;
+    this.initialProgram = initialProgram;
     this.directory = directory;
     this.report = report;
     network = SimulatedNetwork.of(HOSTS);
@@ -87,7 +94,17 @@ final class FaultCluster implements AutoCloseable {
   /** Starts all nodes and waits until they are healthy. */
   static FaultCluster start(PackagedProgram program, Path directory, FaultRunReport report)
       throws IOException, InterruptedException {
-    FaultCluster cluster = new FaultCluster(program, directory, report);
+    return start(program, program, directory, report);
+  }
+
+  /** Starts all nodes with {@code initialProgram}, which {@link #setUpgraded} replaces. */
+  static FaultCluster start(
+      PackagedProgram program,
+      PackagedProgram initialProgram,
+      Path directory,
+      FaultRunReport report)
+      throws IOException, InterruptedException {
+    FaultCluster cluster = new FaultCluster(program, initialProgram, directory, report);
     for (SupervisedNode node : cluster.all()) {
       node.configure(cluster.all(), false);
       node.start();
@@ -101,7 +118,17 @@ final class FaultCluster implements AutoCloseable {
   private SupervisedNode newNode(int host) {
     String name = "n" + ++nameCounter;
     LoopDisk disk = Objects.requireNonNull(disks.get(host));
-    return new SupervisedNode(program, directory.resolve(name), host, name, disk);
+    PackagedProgram installed = programs.getOrDefault(host, initialProgram);
+    return new SupervisedNode(installed, directory.resolve(name), host, name, disk);
+  }
+
+  /** Installs this build or the initial program on a host, for its next start and later nodes. */
+  void setUpgraded(int host, boolean isUpgraded) {
+    PackagedProgram installed = isUpgraded ? program : initialProgram;
+    synchronized (this) {
+      programs.put(host, installed);
+    }
+    node(host).setProgram(installed);
   }
 
   SimulatedNetwork network() {

@@ -225,6 +225,32 @@ enum FaultKind {
       cluster.node(host).slowReaders().close();
     }
   },
+  /** The node is stopped gracefully, and started with this build. */
+  UPGRADE(0) {
+    @Override
+    void inject(FaultCluster cluster, int host, Random random) {
+      cluster.node(host).stop();
+      cluster.setUpgraded(host, true);
+    }
+
+    @Override
+    void repair(FaultCluster cluster, int host) {
+      cluster.node(host).start();
+    }
+  },
+  /** The node is killed, and started with the previous release, which replays this build's log. */
+  ROLLBACK(0) {
+    @Override
+    void inject(FaultCluster cluster, int host, Random random) {
+      cluster.node(host).kill();
+      cluster.setUpgraded(host, false);
+    }
+
+    @Override
+    void repair(FaultCluster cluster, int host) {
+      cluster.node(host).start();
+    }
+  },
   /** A feeder abandons its batch and restarts with a new epoch. */
   FEEDER_RESTART(4) {
     @Override
@@ -260,7 +286,7 @@ enum FaultKind {
     this.weight = weight;
   }
 
-  /** Returns the relative frequency of this fault. */
+  /** Returns the relative frequency of this fault; 0 if it is not chosen at random. */
   int weight() {
     return weight;
   }

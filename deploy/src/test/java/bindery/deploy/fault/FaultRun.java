@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
  * continuously. The seed selects the faults ({@code FaultKind}), which are injected two at a time,
  * or three at a time with five nodes.
  *
+ * <p>If the system property {@code fault.released} names the tar file of a release, the nodes start
+ * with that release, and are upgraded and rolled back between the faults.
+ *
  * <p>At the end, all nodes must recover automatically, have the same {@code bindery hash}, and
  * return every acknowledged update.
  */
@@ -58,12 +61,19 @@ final class FaultRun {
     long seed = Long.parseLong(arguments[1]);
     int faults = Integer.parseInt(arguments[2]);
     FaultRunReport report = new FaultRunReport();
-    try (FaultCluster cluster =
-        FaultCluster.start(PackagedProgram.unpack(directory), directory, report)) {
+    PackagedProgram program = PackagedProgram.unpack(directory);
+    PackagedProgram initialProgram = program;
+    List<Step> steps = FaultSchedule.generate(seed, faults);
+    String released = System.getProperty("fault.released");
+    if (released != null) {
+      initialProgram = PackagedProgram.unpackRelease(directory, Path.of(released));
+      steps = FaultSchedule.withUpgrade(seed, steps);
+    }
+    try (FaultCluster cluster = FaultCluster.start(program, initialProgram, directory, report)) {
       cluster.putLinks(RoamingFeeder.LAST_PLACE);
       try (FaultWorkload workload = FaultWorkload.start(cluster, report, seed);
           MirrorWorkload mirrors = new MirrorWorkload(report, seed)) {
-        new FaultRun(cluster, workload, report).run(FaultSchedule.generate(seed, faults), mirrors);
+        new FaultRun(cluster, workload, report).run(steps, mirrors);
       }
       cluster.checkBackup();
     }

@@ -111,6 +111,11 @@ final class SupervisedNode {
     node.process().setEnvironment(RestartableProcess.javaOptions(options));
   }
 
+  /** Selects the version of the program, from the next start. */
+  synchronized void setProgram(PackagedProgram program) {
+    node.setProgram(program);
+  }
+
   /** Starts the process unless it is running. */
   synchronized void start() {
     shouldRun = true;

@@ -55,6 +55,14 @@ public final class PackagedProgram {
     return new PackagedProgram(home, directory, Mode.OTHER_VERSION);
   }
 
+  /** Installs the tarball of an earlier release, with its class archive. */
+  public static PackagedProgram unpackRelease(Path directory, Path tar)
+      throws IOException, InterruptedException {
+    PackagedProgram released = unpack(directory, "bindery-released", tar);
+    PackageInstaller.archiveClasses(released.home());
+    return released;
+  }
+
   /** Uses an existing installation, given the path of its {@code bin/bindery}. */
   public static PackagedProgram ofLauncher(Path launcher, Path directory) throws IOException {
     return new PackagedProgram(

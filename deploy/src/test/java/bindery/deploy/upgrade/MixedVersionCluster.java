@@ -3,7 +3,6 @@ package bindery.deploy.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.deploy.testbed.PackageInstaller;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.cluster.MutualTlsCluster;
@@ -55,11 +54,8 @@ final class MixedVersionCluster implements AutoCloseable {
 
   /** Installs the release whose tar file {@code deploy/upgrade} has built. */
   static PackagedProgram unpackRelease(Path directory) throws Exception {
-    PackagedProgram released =
-        PackagedProgram.unpack(
-            directory, "bindery-released", Path.of(System.getProperty("released.package")));
-    PackageInstaller.archiveClasses(released.home());
-    return released;
+    return PackagedProgram.unpackRelease(
+        directory, Path.of(System.getProperty("released.package")));
   }
 
   /**
