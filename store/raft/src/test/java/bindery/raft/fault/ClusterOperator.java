@@ -70,7 +70,7 @@ final class ClusterOperator {
     try {
       result(leader.changeMembers(change));
     } catch (ExecutionException | TimeoutException e) {
-      cluster.isolateIfRepliesAreLost(leader.identity().node());
+      cluster.killIfRepliesAreLost(leader.identity().node());
       throw e;
     }
   }

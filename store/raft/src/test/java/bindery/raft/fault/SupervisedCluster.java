@@ -78,7 +78,7 @@ final class SupervisedCluster implements AutoCloseable {
   private final String host;
   private final SimulatedLinks links = new SimulatedLinks();
   private final Map<Integer, SupervisedReplica> nodes = new TreeMap<>();
-  private final Set<String> nodesWithLostReplies = new TreeSet<>();
+  private final Set<Integer> nodesWithLostReplies = new TreeSet<>();
   private final List<String> history = new CopyOnWriteArrayList<>();
   private final long startNanos = System.nanoTime();
 
@@ -184,24 +184,23 @@ final class SupervisedCluster implements AutoCloseable {
         node(node).pause();
       }
       case FULL_DISK -> node(node).setDiskFull(true);
-      case ISOLATION -> isolate(name);
+      case ISOLATION ->
+          links.hold(traffic -> traffic.from().equals(name) || traffic.to().equals(name));
       case INBOUND_CUT -> links.hold(traffic -> traffic.to().equals(name));
       case OUTBOUND_CUT -> links.hold(traffic -> traffic.from().equals(name));
       case LOST_REPLIES -> {
-        nodesWithLostReplies.add(name);
+        nodesWithLostReplies.add(node);
         links.hold(traffic -> traffic.from().equals(name) && traffic.isReply());
       }
     }
   }
 
-  private void isolate(String name) {
-    links.hold(traffic -> traffic.from().equals(name) || traffic.to().equals(name));
-  }
-
-  void isolateIfRepliesAreLost(String name) {
-    if (nodesWithLostReplies.remove(name)) {
-      log("  isolate " + name + ", which leads although its replies are lost");
-      isolate(name);
+  void killIfRepliesAreLost(String name) {
+    for (int node : nodesWithLostReplies) {
+      if (name(node).equals(name)) {
+        log("  kill " + node + ", which leads although its replies are lost");
+        kill(Set.of(node));
+      }
     }
   }
 
