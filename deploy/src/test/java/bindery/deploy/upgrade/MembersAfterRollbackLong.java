@@ -197,7 +197,15 @@ final class MembersAfterRollbackLong {
     }
   }
 
-  private static StatusResponse status(Node node) throws ApiException, InterruptedException {
+  // On a busy machine, a connection can take longer than the client waits.
+  private static StatusResponse status(Node node) {
+    return await()
+        .atMost(Cluster.TIMEOUT)
+        .ignoreExceptionsInstanceOf(ApiException.class)
+        .until(() -> requestStatus(node), status -> true);
+  }
+
+  private static StatusResponse requestStatus(Node node) throws ApiException, InterruptedException {
     try (ServerList server = new ServerList(List.of(HostPort.parse(node.apiAddress())))) {
       return new AdminClient(server, Cluster.TIMEOUT).status();
     }
