@@ -107,9 +107,10 @@ public final class DirectoryGate implements ServerInterceptor {
   }
 
   private Optional<Status> refusalOf(String member, Metadata headers) {
-    return isOtherCluster(headers.get(CLUSTER_DUID))
+    Optional<Status> ofDirectory = refusalOf(member, headers.get(DIRECTORY_ID));
+    return ofDirectory.isEmpty() && isOtherCluster(headers.get(CLUSTER_DUID))
         ? refusal("%s and %s have the data of two clusters with one name".formatted(node, member))
-        : refusalOf(member, headers.get(DIRECTORY_ID));
+        : ofDirectory;
   }
 
   private static Optional<Status> refusal(String reason) {
