@@ -68,12 +68,12 @@ final class BackgroundTasksTest {
           apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub
           memory-probe tls-reload config-reload node-report problem-check readiness-check
           metric-history read-point-refresh active-query-check host-addresses
-          kea-source-check kea-link-import kea-checks kea-maintenance kea-last-grants
+          kea-source-check kea-link-import kea-checks kea-maintenance kea-last-grants select-cluster
           """
               .split("\\s+"));
 
   private static final Set<String> TAILER_TASKS =
-      Set.of("feed-progress", "kea-links", "kea-probe", "source-changes");
+      Set.of("feed-progress", "kea-links", "kea-probe", "select-cluster", "source-changes");
 
   // Only other programs run these, or a node in a state or with a Kea that this test lacks.
   private static final Set<String> OTHER_TASKS =

@@ -15,6 +15,12 @@ public final class NodeApi {
   public static final String MESSAGE_LIMIT_TRAILER = "bindery-message-octets-max";
 
   /**
+   * The header in which a call names the DUID of the cluster that it requires, in hexadecimal. A
+   * node of another cluster refuses the call, and gives its DUID in a trailer of this name.
+   */
+  public static final String CLUSTER_DUID_HEADER = "bindery-cluster-duid";
+
+  /**
    * Precedes the last number in the status description that fences a feeder. That number is the
    * feeder's current epoch, or 0 if the feeder or its source no longer exists.
    */

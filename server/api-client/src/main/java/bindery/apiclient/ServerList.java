@@ -80,6 +80,7 @@ public final class ServerList implements AutoCloseable {
   private final Diagnoser diagnoser;
   private final Duration lookupTimeout;
   private final List<NameResolverExecutor> lookups; // one for each address
+  private final ClusterHeader clusterHeader = new ClusterHeader();
 
   private volatile Duration connectTimeout = CONNECT_TIMEOUT;
 
@@ -209,16 +210,25 @@ public final class ServerList implements AutoCloseable {
     return addresses.get(current);
   }
 
+  /** Returns what restricts the calls of this list to one cluster. */
+  public ClusterHeader clusterHeader() {
+    return clusterHeader;
+  }
+
   public synchronized Server current() {
+    return server(current);
+  }
+
+  synchronized Server server(int index) {
     if (closed) {
       throw new IllegalStateException("the server list is closed");
     }
     if (tls != null && tls.refresh()) {
       reconnect();
     }
-    ManagedChannel channel = channels[current];
+    ManagedChannel channel = channels[index];
     if (channel == null) {
-      HostPort address = addresses.get(current);
+      HostPort address = addresses.get(index);
       // gRPC's shared event loops linger for a second, which would delay the process's exit.
       if (loops == null) {
         loops =
@@ -228,7 +238,8 @@ public final class ServerList implements AutoCloseable {
       NettyChannelBuilder builder =
           NettyChannelBuilder.forAddress(hostForUri(address.host()), address.port())
               .eventLoopGroup(loops)
-              .offloadExecutor(lookups.get(current))
+              .offloadExecutor(lookups.get(index))
+              .intercept(clusterHeader)
               .channelType(NioSocketChannel.class, InetSocketAddress.class)
               .maxInboundMessageSize(MESSAGE_BYTES_MAX)
               // An automatic window would send a ping after most acknowledgements.
@@ -241,9 +252,9 @@ public final class ServerList implements AutoCloseable {
         builder.proxyDetector(target -> null);
       }
       channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls.context())).build();
-      channels[current] = channel;
+      channels[index] = channel;
     }
-    return new Server(current, addresses.get(current), channel);
+    return new Server(index, addresses.get(index), channel);
   }
 
   /**

@@ -347,7 +347,7 @@ public final class FeedStream implements AutoCloseable {
     try {
       call = new FeedCall(callbacks, servers.current());
       call.start(
-          feeder,
+          outbox == null ? feeder : outbox.resume(feeder),
           options.isService() ? Open.Mode.LONG_RUNNING : Open.Mode.ONE_TIME,
           outbox != null);
     } catch (RuntimeException e) {
@@ -438,6 +438,18 @@ public final class FeedStream implements AutoCloseable {
     if (failure == null) {
       fail(new ApiException(Kind.FENCED, reason));
     }
+  }
+
+  /** Fails the stream of a feeder that must write everything again, to another cluster. */
+  synchronized void endForResync(String reason) {
+    if (failure == null && !closed) {
+      fail(new ApiException(Kind.RESTORED, reason));
+    }
+  }
+
+  /** Returns whether a node has this stream's session open at present. */
+  synchronized boolean hasSession() {
+    return !closed && call != null && call.isOpened();
   }
 
   private synchronized void ping() {

@@ -232,10 +232,13 @@ public final class FeederNameGuard {
     }
   }
 
+  /** Returns a check that causes no warning and no offer of a guest name. */
+  CheckFeederRequest nameRequest() {
+    return CheckFeederRequest.newBuilder().setSource(source).setFeeder(feeder).build();
+  }
+
   synchronized CheckFeederRequest.Builder request() {
-    return CheckFeederRequest.newBuilder()
-        .setSource(source)
-        .setFeeder(feeder)
+    return nameRequest().toBuilder()
         .setInstance(instance)
         .setGuestIdentity(identity)
         .setWaiting(state.hasRival())

@@ -55,7 +55,12 @@ public final class SessionErrors {
     if (isSameCluster && session.getLastSequence() >= acknowledged) {
       return;
     }
-    if (isSameCluster && session.getLastSequence() == 0) {
+    if (!isSameCluster) {
+      throw new ApiException(
+          Kind.RESTORED,
+          "the cluster was restored or rebuilt, or has lost updates; send all leases again");
+    }
+    if (session.getLastSequence() == 0) {
       throw new ApiException(
           Kind.RESTORED,
           "source %s or its feeder %s was removed from the cluster"

@@ -2,6 +2,7 @@ package bindery.feed;
 
 import bindery.base.Scheduler;
 import bindery.store.StoreView;
+import com.google.protobuf.ByteString;
 import java.util.function.Supplier;
 
 /** Holds what all feed streams of a node share. */
@@ -13,6 +14,7 @@ record FeedContext(
     FeedMetrics metrics,
     SessionRegistry registry,
     Supplier<StoreView> views,
+    Supplier<ByteString> clusterDuid,
     Scheduler scheduler) {
   static FeedContext of(
       PriorityProposer proposer,
@@ -29,6 +31,7 @@ record FeedContext(
         metrics,
         registry,
         views,
+        new ClusterDuidCache(views),
         scheduler);
   }
 }

@@ -37,6 +37,7 @@ import bindery.v1.RemoveSourceRequest;
 import bindery.v1.RemoveSourceResponse;
 import bindery.v1.ReportFindingsRequest;
 import bindery.v1.ReportFindingsResponse;
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -100,6 +101,11 @@ public final class FeedService extends FeedGrpc.FeedImplBase implements Streamin
   @Override
   public int streamsMax() {
     return context.limits().streamsMax();
+  }
+
+  @Override
+  public ByteString clusterDuid() {
+    return context.clusterDuid().get();
   }
 
   long pendingBytes() {

@@ -27,6 +27,7 @@ import bindery.v1.ItemWarning;
 import bindery.v1.Open;
 import bindery.v1.Opened;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -69,6 +70,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
   private final FeedMetrics metrics;
   private final SessionRegistry registry;
   private final Supplier<StoreView> views;
+  private final Supplier<ByteString> clusterDuid;
   private final CheckFeederHandler checks;
   private final ApiCaller caller;
   private final ClientConnection client;
@@ -118,6 +120,7 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
     metrics = context.metrics();
     registry = context.registry();
     views = context.views();
+    clusterDuid = context.clusterDuid();
     this.checks = checks;
     this.caller = caller;
     this.client = client;
@@ -293,7 +296,11 @@ final class FeedSession implements StreamObserver<FeedRequest>, SessionQueue.Rec
       close(
           Status.UNAVAILABLE.withDescription(
               "the cluster has not finished bootstrapping; open the stream again"));
+    } else if (LostUpdates.areShownBy(open, result.getOpen())) {
+      var unused =
+          LostUpdates.forceResync(proposer, open, result.getOpen()).thenAccept(this::close);
     } else {
+      opened.setClusterDuid(clusterDuid.get());
       synchronized (this) {
         if (state != State.OPENING) {
           return;

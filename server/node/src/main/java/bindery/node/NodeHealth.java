@@ -151,9 +151,11 @@ final class NodeHealth implements Readiness {
           Stream.of(
               ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
               ReplicaHealthChecks.clock(status, view)),
-          Stream.concat(
-              ReplicaHealthChecks.neverFed(status, view).stream(),
-              ServerNotes.check(view.sources()).stream()));
+          Stream.of(
+                  ReplicaHealthChecks.neverFed(status, view),
+                  ReplicaHealthChecks.dataLost(view),
+                  ServerNotes.check(view.sources()))
+              .flatMap(Optional::stream));
     }
   }
 

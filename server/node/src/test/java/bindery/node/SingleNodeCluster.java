@@ -68,7 +68,7 @@ final class SingleNodeCluster implements AutoCloseable {
       throws Exception {
     Map<String, String> flags = new HashMap<>(options);
     for (String listener : List.of("raft", "api", "http", "leasequery")) {
-      flags.put(listener + ".listen", FreePorts.nextAddress());
+      flags.putIfAbsent(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
     if (DirectoryMarker.read(directory.resolve("data")).isEmpty()) {

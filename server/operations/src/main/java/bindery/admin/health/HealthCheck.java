@@ -48,6 +48,8 @@ public record HealthCheck(CheckType type, Verdict verdict, String text, List<Pro
     FEED("feed", Impact.NOTHING, Alert.of("BinderyNoLeader"), "the-cluster-has-no-leader"),
     /** No source has finished its first resync. Never warns. Omitted otherwise. */
     NEVER_FED(NodeApi.NEVER_FED_CHECK, Impact.NOTE, Alert.NONE, "no-source-has-been-fed"),
+    /** The cluster has lost acknowledged updates. Never warns. Omitted otherwise. */
+    DATA_LOST("data-lost", Impact.NOTE, Alert.NONE, "the-cluster-has-lost-updates"),
     /** The feeders' notes about their DHCPv6 servers. Never warns, and is omitted without one. */
     SERVER_NOTE("server-note", Impact.NOTE, Alert.NONE, "a-feeder-has-a-note"),
     /** The node supports a higher level than the cluster has. Never warns. Omitted otherwise. */

@@ -165,8 +165,8 @@ public record SourceWarning(
         Impact.LEASES,
         Alert.SOURCE_INCOMPLETE,
         "is only partly loaded",
-        "Fix any rejected leases, then run a full resync. After a restore, running feeders resync"
-            + " by themselves"),
+        "Fix any rejected leases, then run a full resync. After a restore or a loss of updates,"
+            + " running feeders resync by themselves, but you must repeat each one-time import"),
     /** Two processes use one feeder name. The cluster cannot know which is the right one. */
     DUPLICATE_FEEDER(
         "duplicate-feeder",
