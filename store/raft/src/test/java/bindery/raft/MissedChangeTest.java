@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.base.DurableFiles;
 import bindery.base.Member;
+import bindery.model.HostPort;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.ratis.RatisConfiguration;
@@ -16,12 +18,14 @@ import bindery.store.BindingStore;
 import bindery.store.rocks.StoreOptions;
 import bindery.store.row.RaftConfigurationRow;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -205,6 +209,30 @@ final class MissedChangeTest {
                 QuorumLossRecovery.recover(cluster.dataDirectory("n3"), Set.of("n1", "n2"), target))
         .hasMessageContainingAll("connects to", "has joined while n3 was down");
     assertThat(directory.resolve("new")).doesNotExist();
+  }
+
+  @Test
+  void recover_monitoringChecksThePort_succeeds() throws Exception {
+    cluster.startAll();
+    cluster.awaitApplied(
+        TestCluster.propose(cluster.get("n1"), TestCluster.link("a")).getRevision());
+    cluster.close();
+    HostPort address = HostPort.parse(cluster.members().get(0).address());
+    QuorumLossRecovery.Target target =
+        new QuorumLossRecovery.Target(directory.resolve("new"), Optional.empty(), "m1");
+    FutureTask<QuorumLossRecovery.RecoveryResult> recovery =
+        new FutureTask<>(
+            () ->
+                QuorumLossRecovery.recover(
+                    cluster.dataDirectory("n1"), Set.of("n2", "n3"), target));
+    TestThreads.NEW_THREAD.execute(recovery);
+
+    await()
+        .atMost(TestCluster.TIMEOUT)
+        .ignoreExceptionsInstanceOf(IOException.class)
+        .untilAsserted(() -> new Socket(address.host(), address.port()).close());
+
+    assertThat(recovery).succeedsWithin(TestCluster.TIMEOUT);
   }
 
   @Test
