@@ -97,6 +97,7 @@ final class FeederClusterTest {
     feeder.start(other, own);
     missed = feeder.grant();
     other.awaitLease(missed);
+    assertThat(linesWith("event=other_cluster")).as("the restart needs no new choice").hasSize(2);
     own.start();
     own.awaitLease(missed);
     assertThat(linesWith("event=data_lost")).isEmpty();

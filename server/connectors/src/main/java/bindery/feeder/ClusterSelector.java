@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +29,10 @@ import org.slf4j.LoggerFactory;
  * another DUID, the chosen cluster becomes the feeder's own, so an old node that starts later does
  * not draw the feeder away.
  *
- * <p>The DUID has a file of its own, in hexadecimal, so a rollback finds the other files unchanged.
- * Thread-safe; no lock is held during a probe.
+ * <p>The selector has a file of its own, so a rollback finds the other files unchanged. Its first
+ * line is the own DUID in hexadecimal. While another cluster is fed, a second line has that DUID,
+ * so that a restart does not wait for dead nodes again. Thread-safe; no lock is held during a
+ * probe.
  */
 final class ClusterSelector {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterSelector.class);
@@ -51,6 +54,8 @@ final class ClusterSelector {
 
   @GuardedBy("this") private @Nullable FeedStream stream;
 
+  @GuardedBy("this") private List<String> loggedDenials = List.of();
+
   ClusterSelector(
       ServerList servers, ServerList adminServers, CheckFeederRequest feeder, Optional<Path> file) {
     this.servers = servers;
@@ -68,11 +73,14 @@ final class ClusterSelector {
   }
 
   private synchronized void parse(List<String> lines) {
-    if (lines.size() != 1 || !lines.get(0).matches("(\\p{XDigit}{2}){3,130}")) {
-      throw new IllegalArgumentException("invalid content (expected one DUID in hexadecimal)");
+    if (lines.isEmpty()
+        || lines.size() > 2
+        || !lines.stream().allMatch(line -> line.matches("(\\p{XDigit}{2}){3,130}"))) {
+      throw new IllegalArgumentException(
+          "invalid content (expected one or two DUIDs in hexadecimal)");
     }
     own = ByteString.copyFrom(HEX.parseHex(lines.get(0)));
-    choose(own);
+    choose(ByteString.copyFrom(HEX.parseHex(lines.get(lines.size() - 1))));
   }
 
   /** Notes the feeder's new stream. May block on the disk. */
@@ -102,8 +110,9 @@ final class ClusterSelector {
       return POLL_INTERVAL;
     }
     List<ClusterProbe> nodes = new ArrayList<>();
-    for (int i = 0; i < adminServers.addresses().size(); i++) {
-      ClusterProbe node = ClusterProbe.of(adminServers, i, feeder, PROBE_TIMEOUT);
+    for (Supplier<ClusterProbe> probe :
+        ClusterProbe.startAll(adminServers, feeder, PROBE_TIMEOUT)) {
+      ClusterProbe node = probe.get();
       if (chooseIfOwn(node) || Thread.currentThread().isInterrupted()) {
         return PROBE_INTERVAL;
       }
@@ -127,10 +136,12 @@ final class ClusterSelector {
       return false;
     }
     if (!chosen.equals(own)) {
-      LOG.info(
-          "event=own_cluster {} accepts this feeder again, so it returns to its own cluster",
+      LOG.warn(
+          "event=own_cluster {} accepts this feeder again, so it returns to its own cluster; if you"
+              + " have rebuilt the cluster, stop the old nodes, or remove them from the list of servers",
           node.address());
       choose(own);
+      save();
       checkStream();
     }
     return true;
@@ -140,6 +151,7 @@ final class ClusterSelector {
   private synchronized boolean chooseOther(List<ClusterProbe> nodes) {
     List<ClusterProbe> usable = nodes.stream().filter(ClusterProbe::acceptsFeeder).toList();
     if (usable.isEmpty()) {
+      logDenials(nodes);
       return false;
     }
     List<ByteString> ownOrUnknown = List.of(own, ByteString.EMPTY);
@@ -162,12 +174,24 @@ final class ClusterSelector {
               ? " from now on"
               : " until its own returns at one of " + possiblyOwn);
       choose(next.cluster());
+      save();
       checkStream();
     }
     if (possiblyOwn.isEmpty()) {
       adoptChosen();
     }
     return true;
+  }
+
+  // The feeder's own calls show only that the node belongs to another cluster.
+  @GuardedBy("this") private void logDenials(List<ClusterProbe> nodes) {
+    List<String> denials = nodes.stream().flatMap(node -> node.denial().stream()).toList();
+    if (!denials.isEmpty() && !denials.equals(loggedDenials)) {
+      LOG.warn(
+          "event=other_cluster no listed node accepts this feeder, and it keeps trying: {}",
+          String.join("; ", denials));
+    }
+    loggedDenials = denials;
   }
 
   @GuardedBy("this") private void choose(ByteString cluster) {
@@ -178,7 +202,11 @@ final class ClusterSelector {
 
   @GuardedBy("this") private void adoptChosen() {
     own = chosen;
-    String text = format(own) + "\n";
+    save();
+  }
+
+  @GuardedBy("this") private void save() {
+    String text = format(own) + "\n" + (chosen.equals(own) ? "" : format(chosen) + "\n");
     file.ifPresent(saved -> saved.save(text, ClusterSelector::onFileFailed));
   }
 
