@@ -7,7 +7,7 @@ import bindery.raft.ratis.RatisConfiguration;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.RaftConfigurationFile;
 import bindery.store.model.AppliedIndex;
-import bindery.store.row.RaftConfigurationRow;
+import bindery.store.model.RaftConfigurationRow;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;

@@ -7,6 +7,7 @@ import bindery.store.apply.LogEntryApplier;
 import bindery.store.apply.job.JobLimits;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.EntryLimits;
+import bindery.store.model.RaftConfigurationRow;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.rocks.MetaRowCodec;
@@ -21,7 +22,6 @@ import bindery.store.rocks.StoreOptions;
 import bindery.store.row.BindingChange;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.MetaKey;
-import bindery.store.row.RaftConfigurationRow;
 import bindery.store.row.Schema;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
@@ -110,7 +110,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
 
   private static Optional<RaftConfigurationRow> readRaftConfiguration(RocksDbHandle database) {
     return Optional.ofNullable(database.reader().get(MetaKey.RAFT_CONFIGURATION))
-        .map(RaftConfigurationRow::decode);
+        .map(MetaRowCodec::parseRaftConfiguration);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
   /** Reads {@link #raftConfiguration} of a closed store. Throws like {@link #readAppliedIndex}. */
   public static Optional<RaftConfigurationRow> readRaftConfiguration(Path directory) {
     return Optional.ofNullable(StoreCheckpoints.readMeta(directory, MetaKey.RAFT_CONFIGURATION))
-        .map(RaftConfigurationRow::decode)
+        .map(MetaRowCodec::parseRaftConfiguration)
         .filter(row -> row.isCurrentAt(readAppliedIndex(directory)));
   }
 
@@ -410,7 +410,10 @@ public final class BindingStore implements ChangeSource, AutoCloseable {
     checkWritable();
     batch.clear();
     if (row.isPresent()) {
-      batch.put(ColumnFamily.META, MetaKey.RAFT_CONFIGURATION.toBytes(), row.get().encode());
+      batch.put(
+          ColumnFamily.META,
+          MetaKey.RAFT_CONFIGURATION.toBytes(),
+          MetaRowCodec.encodeRaftConfiguration(row.get()));
     } else {
       batch.delete(MetaKey.RAFT_CONFIGURATION);
     }

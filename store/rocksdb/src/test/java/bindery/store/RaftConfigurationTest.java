@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.model.Bytes;
 import bindery.store.model.AppliedIndex;
+import bindery.store.model.RaftConfigurationRow;
 import bindery.store.rocks.StoreOptions;
-import bindery.store.row.RaftConfigurationRow;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;

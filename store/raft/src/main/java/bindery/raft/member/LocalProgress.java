@@ -14,7 +14,7 @@ import bindery.raft.ratis.RatisServer;
 import bindery.store.BindingStore;
 import bindery.store.StoreView;
 import bindery.store.model.AppliedIndex;
-import bindery.store.row.RaftConfigurationRow;
+import bindery.store.model.RaftConfigurationRow;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Map;

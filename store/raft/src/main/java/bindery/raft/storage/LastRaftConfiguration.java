@@ -2,7 +2,7 @@ package bindery.raft.storage;
 
 import bindery.base.Member;
 import bindery.base.Quorum;
-import bindery.store.row.RaftConfigurationRow;
+import bindery.store.model.RaftConfigurationRow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -9,7 +9,7 @@ public enum MetaKey {
   SKIPPED("skipped"),
   /** The {@link EntryProgress} of the next entry, if it is partially applied. */
   PART("part"),
-  /** The last applied Raft configuration; see {@link RaftConfigurationRow}. */
+  /** The last applied Raft configuration. */
   RAFT_CONFIGURATION("raft-configuration"),
   CLUSTER_TIME("cluster-time"),
   LEVEL("level"),
