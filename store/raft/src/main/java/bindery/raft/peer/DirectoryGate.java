@@ -109,7 +109,9 @@ public final class DirectoryGate implements ServerInterceptor {
   private Optional<Status> refusalOf(String member, Metadata headers) {
     Optional<Status> ofDirectory = refusalOf(member, headers.get(DIRECTORY_ID));
     return ofDirectory.isEmpty() && isOtherCluster(headers.get(CLUSTER_DUID))
-        ? refusal("%s and %s have the data of two clusters with one name".formatted(node, member))
+        ? refusal(
+            "the data directory of %s and that of %s belong to two clusters with one name"
+                .formatted(node, member))
         : ofDirectory;
   }
 
