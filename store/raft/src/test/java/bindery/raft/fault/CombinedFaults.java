@@ -21,26 +21,23 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link FaultPlan} of each seed on its own cluster. A seed mostly waits for timeouts, so
- * several run at once; the system property {@code fault.parallel} sets how many. {@code
- * fault.verbose} also prints the steps of the seeds that pass.
+ * several run at once. {@code fault.verbose} also prints the steps of the seeds that pass.
  *
  * <p>A seed fixes the steps, but not the timing of the threads. A failure can need several runs to
  * repeat.
  */
 final class CombinedFaults {
-  private static final int PARALLEL = Integer.getInteger("fault.parallel", 10);
-
   private CombinedFaults() {}
 
   /** Prints the outcome of each seed, and returns the reports of those that have failed. */
-  static List<String> run(List<Long> seeds, Path directory)
+  static List<String> run(List<Long> seeds, int parallel, Path directory)
       throws InterruptedException, ExecutionException {
     Logger ratis = (Logger) LoggerFactory.getLogger("org.apache.ratis");
     Level level = ratis.getLevel();
     if (seeds.size() > 1) {
       ratis.setLevel(Level.ERROR); // it warns of each call to an absent member
     }
-    ExecutorService threads = Executors.newFixedThreadPool(PARALLEL, new DaemonThreads("seed"));
+    ExecutorService threads = Executors.newFixedThreadPool(parallel, new DaemonThreads("seed"));
     try {
       List<Callable<Optional<String>>> runs = new ArrayList<>();
       seeds.forEach(seed -> runs.add(() -> run(seed, directory.resolve("seed-" + seed))));

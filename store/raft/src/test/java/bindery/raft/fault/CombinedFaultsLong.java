@@ -12,11 +12,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class CombinedFaultsLong {
   private static final long FIRST = Long.getLong("fault.seed", 1);
   private static final int COUNT = Integer.getInteger("fault.count", 300);
+  private static final int PARALLEL = Integer.getInteger("fault.parallel", 10);
 
   @Test
   void rangeOfSeeds_violatesNoGuarantee(@TempDir Path directory) throws Exception {
     List<Long> seeds = LongStream.range(FIRST, FIRST + COUNT).boxed().toList();
 
-    assertThat(CombinedFaults.run(seeds, directory)).isEmpty();
+    assertThat(CombinedFaults.run(seeds, PARALLEL, directory)).isEmpty();
   }
 }

@@ -16,10 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 final class CombinedFaultsTest {
   private static final List<Long> SEEDS = List.of(78L, 79L, 12L, 8L, 3L, 9L, 31L, 46L, 89L, 80L);
 
+  // Other tests share the cores. More clusters would miss their heartbeats, and keep no leader.
+  private static final int PARALLEL = 3;
+
   @Test
   @Tag("slow")
   void fixedSeeds_violateNoGuarantee(@TempDir Path directory) throws Exception {
-    assertThat(CombinedFaults.run(SEEDS, directory)).isEmpty();
+    assertThat(CombinedFaults.run(SEEDS, PARALLEL, directory)).isEmpty();
   }
 
   @Test
