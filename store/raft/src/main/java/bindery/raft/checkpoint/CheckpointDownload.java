@@ -28,6 +28,8 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
  */
 final class CheckpointDownload {
   private static final int FAILURES_MAX = 20;
+  // A timeout takes 30 s, and the cluster may need this node while another member could serve it.
+  private static final int TIMEOUTS_MAX = 2;
   private static final long BACKOFF_MILLIS_MAX = 2_000;
 
   private final ChunkSource source;
@@ -117,6 +119,7 @@ final class CheckpointDownload {
             .setPath(file.getPath())
             .setOffset(offset)
             .build();
+    int timeouts = 0;
     for (int failures = 1; ; failures++) {
       if (cancelled.getAsBoolean()) {
         throw new IOException("the node is stopping");
@@ -124,7 +127,11 @@ final class CheckpointDownload {
       try {
         return source.fetch(request);
       } catch (StatusRuntimeException e) {
-        if (e.getStatus().getCode() == Status.Code.NOT_FOUND || failures >= FAILURES_MAX) {
+        Status.Code code = e.getStatus().getCode();
+        if (code == Status.Code.DEADLINE_EXCEEDED) {
+          timeouts++;
+        }
+        if (code == Status.Code.NOT_FOUND || failures >= FAILURES_MAX || timeouts >= TIMEOUTS_MAX) {
           throw new IOException(
               "cannot fetch checkpoint file %s at offset %s: %s"
                   .formatted(file.getPath(), offset, e.getMessage()),

@@ -60,6 +60,23 @@ class CheckpointDownloadTest {
     assertThat(offsets).containsExactly(0L, (long) CHUNK, (long) CHUNK, 2L * CHUNK, 2L * CHUNK);
   }
 
+  // Each of these calls takes 30 s, while another member could send a checkpoint.
+  @Test
+  void downloadTo_sourceFallsSilent_givesUpAtTheSecondTimeout(@TempDir Path directory) {
+    AtomicInteger calls = new AtomicInteger();
+    CheckpointDownload.ChunkSource silent =
+        request -> {
+          calls.incrementAndGet();
+          throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+        };
+    Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
+
+    assertThatThrownBy(
+            () -> new CheckpointDownload(silent, checkpoint, () -> false).downloadTo(directory, 0))
+        .hasMessageContaining("DEADLINE_EXCEEDED");
+    assertThat(calls).hasValue(2);
+  }
+
   @Test
   void downloadTo_checkpointNotFound_fails(@TempDir Path directory) {
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();

@@ -3,8 +3,10 @@ package bindery.raft.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.TestThreads;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
+import bindery.peer.v1.OpenCheckpoint;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeRequest;
 import bindery.raft.BlackholePort;
@@ -25,6 +27,7 @@ import org.apache.ratis.thirdparty.io.grpc.stub.ClientCallStreamObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientResponseObserver;
 import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the peer client against fake members. */
@@ -57,6 +60,23 @@ final class PeerClientTest {
         .heartbeat(HelloRequest.getDefaultInstance(), Duration.ofMillis(100))
         .handle((reply, failure) -> reply != null)
         .join();
+  }
+
+  // The kernel of a frozen process still accepts connections, and gRPC then sends no ping.
+  @Test
+  @Tag("slow")
+  void openCheckpoint_memberIsFrozen_failsWithoutWaitingAnHour() throws Exception {
+    try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        PeerClient client =
+            new PeerClient("127.0.0.1:" + frozen.getLocalPort(), PeerSecurity.PLAINTEXT)) {
+      assertThat(
+              CompletableFuture.supplyAsync(
+                  () -> client.openCheckpoint(OpenCheckpoint.getDefaultInstance()),
+                  TestThreads.NEW_THREAD))
+          .failsWithin(TestCluster.TIMEOUT)
+          .withThrowableThat()
+          .withMessageContaining("DEADLINE_EXCEEDED");
+    }
   }
 
   // A firewall drops packets to the host's first address; the second one works.
