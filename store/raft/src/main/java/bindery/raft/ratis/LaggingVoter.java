@@ -37,8 +37,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Raft requires a server to answer a vote request without consulting its own configuration
  * (Ongaro, "Consensus: Bridging Theory and Practice", 4.1). Ratis votes only if it lists both the
- * candidate and itself as voters. Only a leader could tell it more, so a majority would stay
- * without one. This class applies Raft's other conditions, and leaves every refusal to Ratis.
+ * candidate and itself as voters. Only a leader could send it a newer list, so a majority would
+ * stay without one. This class applies Raft's other conditions, and leaves every refusal to Ratis.
  *
  * <p>A node without any entry never votes here, because it only waits for a cluster. Thread-safe.
  */
