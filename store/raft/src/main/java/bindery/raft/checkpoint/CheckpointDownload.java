@@ -14,11 +14,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 
@@ -28,13 +30,15 @@ import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
  */
 final class CheckpointDownload {
   private static final int FAILURES_MAX = 20;
-  // A timeout takes 30 s, and the cluster may need this node while another member could serve it.
-  private static final int TIMEOUTS_MAX = 2;
+  // Each call to a silent member fails only after up to 30 s, and the cluster may need this node
+  // while another member could serve it.
+  private static final Duration RETRY_TIME_MAX = Duration.ofSeconds(20);
   private static final long BACKOFF_MILLIS_MAX = 2_000;
 
   private final ChunkSource source;
   private final Checkpoint checkpoint;
   private final BooleanSupplier cancelled;
+  private final LongSupplier nanoTime;
 
   interface ChunkSource {
     /**
@@ -45,7 +49,9 @@ final class CheckpointDownload {
     Chunk fetch(FetchChunk request);
   }
 
-  CheckpointDownload(ChunkSource source, Checkpoint checkpoint, BooleanSupplier cancelled) {
+  CheckpointDownload(
+      ChunkSource source, Checkpoint checkpoint, BooleanSupplier cancelled, LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
     this.source = source;
     this.checkpoint = checkpoint;
     this.cancelled = cancelled;
@@ -119,7 +125,7 @@ final class CheckpointDownload {
             .setPath(file.getPath())
             .setOffset(offset)
             .build();
-    int timeouts = 0;
+    long startNanos = nanoTime.getAsLong();
     for (int failures = 1; ; failures++) {
       if (cancelled.getAsBoolean()) {
         throw new IOException("the node is stopping");
@@ -127,11 +133,9 @@ final class CheckpointDownload {
       try {
         return source.fetch(request);
       } catch (StatusRuntimeException e) {
-        Status.Code code = e.getStatus().getCode();
-        if (code == Status.Code.DEADLINE_EXCEEDED) {
-          timeouts++;
-        }
-        if (code == Status.Code.NOT_FOUND || failures >= FAILURES_MAX || timeouts >= TIMEOUTS_MAX) {
+        if (e.getStatus().getCode() == Status.Code.NOT_FOUND
+            || failures >= FAILURES_MAX
+            || nanoTime.getAsLong() - startNanos >= RETRY_TIME_MAX.toNanos()) {
           throw new IOException(
               "cannot fetch checkpoint file %s at offset %s: %s"
                   .formatted(file.getPath(), offset, e.getMessage()),

@@ -135,8 +135,7 @@ final class AppendGate implements ServerInterceptor {
     }
 
     // Ratis discards its replies once it knows that the stream is cancelled, but AppendReplies
-    // needs
-    // the one that follows a truncation.
+    // needs the one that follows a truncation.
     @Override
     public void onCancel() {
       var unused = truncationReplied.thenRun(super::onCancel);

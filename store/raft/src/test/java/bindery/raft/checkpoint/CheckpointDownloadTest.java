@@ -16,7 +16,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +27,7 @@ class CheckpointDownloadTest {
   private static final int CHUNK = 1 << 20;
 
   private final byte[] content = new byte[2 * CHUNK + 17];
+  private final AtomicLong nanos = new AtomicLong();
 
   CheckpointDownloadTest() {
     new Random(7).nextBytes(content);
@@ -37,7 +40,8 @@ class CheckpointDownloadTest {
             .addFiles(file("rows-1/000012.sst", content))
             .addFiles(file("generation", new byte[0]))
             .build();
-    new CheckpointDownload(this::chunk, checkpoint, () -> false).downloadTo(directory, 0);
+    new CheckpointDownload(this::chunk, checkpoint, () -> false, nanos::get)
+        .downloadTo(directory, 0);
     assertThat(Files.readAllBytes(directory.resolve("rows-1/000012.sst"))).isEqualTo(content);
     assertThat(directory.resolve("generation")).isEmptyFile();
   }
@@ -55,25 +59,27 @@ class CheckpointDownloadTest {
           return chunk(request);
         };
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
-    new CheckpointDownload(flaky, checkpoint, () -> false).downloadTo(directory, 0);
+    new CheckpointDownload(flaky, checkpoint, () -> false, nanos::get).downloadTo(directory, 0);
     assertThat(Files.readAllBytes(directory.resolve("a"))).isEqualTo(content);
     assertThat(offsets).containsExactly(0L, (long) CHUNK, (long) CHUNK, 2L * CHUNK, 2L * CHUNK);
   }
 
-  // Each of these calls takes 30 s, while another member could send a checkpoint.
   @Test
-  void downloadTo_sourceFallsSilent_givesUpAtTheSecondTimeout(@TempDir Path directory) {
+  void downloadTo_sourceFallsSilent_givesUpAfterTwentySeconds(@TempDir Path directory) {
     AtomicInteger calls = new AtomicInteger();
     CheckpointDownload.ChunkSource silent =
         request -> {
           calls.incrementAndGet();
-          throw Status.DEADLINE_EXCEEDED.asRuntimeException();
+          nanos.addAndGet(TimeUnit.SECONDS.toNanos(15));
+          throw Status.UNAVAILABLE.asRuntimeException();
         };
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", content)).build();
 
     assertThatThrownBy(
-            () -> new CheckpointDownload(silent, checkpoint, () -> false).downloadTo(directory, 0))
-        .hasMessageContaining("DEADLINE_EXCEEDED");
+            () ->
+                new CheckpointDownload(silent, checkpoint, () -> false, nanos::get)
+                    .downloadTo(directory, 0))
+        .hasMessageContaining("UNAVAILABLE");
     assertThat(calls).hasValue(2);
   }
 
@@ -87,7 +93,8 @@ class CheckpointDownloadTest {
                           throw Status.NOT_FOUND.asRuntimeException();
                         },
                         checkpoint,
-                        () -> false)
+                        () -> false,
+                        nanos::get)
                     .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("cannot fetch checkpoint file a at offset 0");
@@ -100,7 +107,7 @@ class CheckpointDownloadTest {
     Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file("a", corrupted)).build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                new CheckpointDownload(this::chunk, checkpoint, () -> false, nanos::get)
                     .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("does not match its announced SHA-256");
@@ -114,7 +121,7 @@ class CheckpointDownloadTest {
             .build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                new CheckpointDownload(this::chunk, checkpoint, () -> false, nanos::get)
                     .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("does not have the announced size");
@@ -126,7 +133,7 @@ class CheckpointDownloadTest {
       Checkpoint checkpoint = Checkpoint.newBuilder().addFiles(file(path, content)).build();
       assertThatThrownBy(
               () ->
-                  new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                  new CheckpointDownload(this::chunk, checkpoint, () -> false, nanos::get)
                       .downloadTo(directory, 0))
           .as(path)
           .isInstanceOf(IOException.class)
@@ -142,7 +149,7 @@ class CheckpointDownloadTest {
             .build();
     assertThatThrownBy(
             () ->
-                new CheckpointDownload(this::chunk, checkpoint, () -> false)
+                new CheckpointDownload(this::chunk, checkpoint, () -> false, nanos::get)
                     .downloadTo(directory, 0))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("expected 1.2 times");
