@@ -75,7 +75,7 @@ final class ConformanceTableTest {
                 ids("U", 1, 17),
                 ids("A", 1, 39),
                 ids("P", 1, 32),
-                ids("E", 1, 113))
+                ids("E", 1, 114))
             .flatMap(stream -> stream)
             .toList();
 

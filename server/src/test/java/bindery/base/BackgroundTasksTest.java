@@ -59,7 +59,7 @@ final class BackgroundTasksTest {
   private static final Set<String> TASKS =
       Set.of(
           """
-          configuration cluster-duid
+          configuration cluster-duid joining-members
           membership admission-heartbeats heartbeats disk-health metadata-repair join-marker
           unsaved-term checkpoint-marker
           removal-check checkpoint-expiry checkpoint-install checkpoint-cleanup

@@ -30,6 +30,7 @@ final class FollowerAppender extends GrpcLogAppender {
   private static final long STREAM_POLL_MILLIS = 1;
 
   private final FollowerAppenders appenders;
+  private final LeaderState state;
   private final CommitIndexNotifier notifier;
   private final AppendWindow window;
   private final AwaitForSignal signal = new PermitSignal();
@@ -48,6 +49,7 @@ final class FollowerAppender extends GrpcLogAppender {
       FollowerInfo follower) {
     super(server, new ReplyListeningLeaderState(state, window::onReply), follower);
     this.appenders = appenders;
+    this.state = state;
     this.notifier = appenders.commitNotifier();
     this.window = window;
   }
@@ -62,6 +64,16 @@ final class FollowerAppender extends GrpcLogAppender {
   public CompletableFuture<LifeCycle.State> stopAsync() {
     appenders.remove(this);
     return super.stopAsync();
+  }
+
+  /**
+   * Makes the leader check whether this follower, if it is joining, has caught up or timed out.
+   * Ratis checks only after a reply, and when the leader is idle.
+   */
+  void checkIfJoining() {
+    if (state.isFollowerBootstrapping(getFollower())) {
+      state.onFollowerSuccessAppendEntries(getFollower()); // only schedules that check
+    }
   }
 
   void notifyCommitted(long committed) {

@@ -61,6 +61,11 @@ public final class FollowerAppenders {
     suspendedUntilNanos = System.nanoTime() + duration.toNanos();
   }
 
+  /** Lets the addition of a member fail if that member has fallen silent. Call it regularly. */
+  public void checkJoiningMembers() {
+    running.forEach(FollowerAppender::checkIfJoining);
+  }
+
   List<FollowerInfo> followers() {
     return running.stream().map(FollowerAppender::getFollower).toList();
   }

@@ -45,8 +45,12 @@ final class SupervisedCluster implements AutoCloseable {
   /** One digit, so that no name is the start of another. */
   static final int NODES_MAX = 9;
 
-  /** The time after which a condition counts as failed. A healthy cluster needs a few seconds. */
-  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("fault.timeout", 120));
+  /**
+   * The time after which a condition counts as failed. A healthy cluster needs a few seconds. If
+   * the leader is cut off while it adds a member, the timeouts of that addition and of the new
+   * member's download add up to 90 s.
+   */
+  static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("fault.timeout", 240));
 
   // A shorter election timeout costs CPU time for heartbeats, and saves little of the duration.
   private static final Timing TIMING = new Timing(Duration.ofSeconds(1), Duration.ofSeconds(2));

@@ -5,9 +5,12 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.base.DaemonThreads;
 import bindery.base.Member;
+import bindery.raft.Replica;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -101,6 +104,29 @@ class RatisLearnersTest {
         .setAddress(member.address())
         .build()
         .getRaftPeerProto();
+  }
+
+  @Test
+  @Tag("slow")
+  void add_nodeIsSilentWhileUpdatesArrive_fails(@TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
+      Replica leader = cluster.with(TestCluster::withLongElectionTimeout).startAll().get("n1");
+      TestCluster.propose(leader, TestCluster.barrier());
+      Member silent = new Member("n2", cluster.joiningMember("n2").address(), true);
+      List<Member> before = leader.parts().ratis.members();
+
+      CompletableFuture<?> addition =
+          leader.parts().ratis.setMembers(before, List.of(before.get(0), silent));
+
+      await()
+          .atMost(TestCluster.TIMEOUT.multipliedBy(3))
+          .pollInterval(Duration.ofMillis(500))
+          .until(
+              () ->
+                  TestCluster.propose(leader, TestCluster.barrier()) != null && addition.isDone());
+      assertThat(addition).isCompletedExceptionally();
+      assertThat(leader.parts().ratis.members()).isEqualTo(before);
+    }
   }
 
   @Test
