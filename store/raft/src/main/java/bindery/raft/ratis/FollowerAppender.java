@@ -66,14 +66,8 @@ final class FollowerAppender extends GrpcLogAppender {
     return super.stopAsync();
   }
 
-  /**
-   * Makes the leader check whether this follower, if it is joining, has caught up or timed out.
-   * Ratis checks only after a reply, and when the leader is idle.
-   */
   void checkIfJoining() {
-    if (state.isFollowerBootstrapping(getFollower())) {
-      state.onFollowerSuccessAppendEntries(getFollower()); // only schedules that check
-    }
+    RatisLearners.checkIfJoining(getServer(), state, getFollower());
   }
 
   void notifyCommitted(long committed) {

@@ -61,7 +61,7 @@ public final class FollowerAppenders {
     suspendedUntilNanos = System.nanoTime() + duration.toNanos();
   }
 
-  /** Lets the addition of a member fail if that member has fallen silent. Call it regularly. */
+  /** Ends the addition of a member if it or the majority has fallen silent. Call it regularly. */
   public void checkJoiningMembers() {
     running.forEach(FollowerAppender::checkIfJoining);
   }

@@ -39,6 +39,7 @@ public enum RatisInternals {
   ELECTION("server.impl.RoleInfo", "leaderElection"),
   ELECTION_STOPPED("server.impl.LeaderElection", "stopped"),
   FOLLOWER_CATCH_UP("server.impl.FollowerInfoImpl", "catchUp", List.of()),
+  CHECK_LEADERSHIP("server.impl.LeaderStateImpl", "checkLeadership", List.of()),
   SET_ROLE("server.impl.RaftServerImpl", "setRole", List.of(RaftPeerRole.class, Object.class)),
   START_AS_PEER("server.impl.RaftServerImpl", "startAsPeer", List.of(RaftPeerRole.class)),
 

@@ -1,5 +1,6 @@
 package bindery.raft.ratis;
 
+import static bindery.raft.ratis.RatisInternals.CHECK_LEADERSHIP;
 import static bindery.raft.ratis.RatisInternals.ELECTION_TIMER;
 import static bindery.raft.ratis.RatisInternals.ELECTION_TIMER_STOPPED;
 import static bindery.raft.ratis.RatisInternals.FOLLOWER_CATCH_UP;
@@ -12,6 +13,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
 
 /** Works around faults in Ratis 3.3.0's handling of learners, which it calls listeners. */
 final class RatisLearners {
@@ -44,13 +46,37 @@ final class RatisLearners {
   static void markMembersJoined(RaftServer.Division division, List<FollowerInfo> followers) {
     // Ratis checks the progress of joining nodes under this lock.
     synchronized (division) {
-      RaftConfiguration members = division.getRaftConf();
       for (FollowerInfo follower : followers) {
-        if (members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-            != null) {
+        if (isMember(division, follower)) {
           FOLLOWER_CATCH_UP.run(follower);
         }
       }
     }
+  }
+
+  /**
+   * If this follower is joining, makes the leader check that it still has a majority, and whether
+   * the follower has caught up or timed out.
+   *
+   * <p>Ratis skips the first check during an addition. It runs the second only after the follower's
+   * reply, and when the leader is idle.
+   */
+  static void checkIfJoining(
+      RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
+    // An added learner still counts as bootstrapping. With an event in each second, the leader
+    // would never be idle, which is when Ratis checks its majority.
+    if (!leader.isFollowerBootstrapping(follower) || isMember(division, follower)) {
+      return;
+    }
+    synchronized (division) {
+      if ((boolean) CHECK_LEADERSHIP.call(leader)) {
+        leader.onFollowerSuccessAppendEntries(follower); // only schedules the second check
+      }
+    }
+  }
+
+  private static boolean isMember(RaftServer.Division division, FollowerInfo follower) {
+    RaftConfiguration members = division.getRaftConf();
+    return members.getPeer(follower.getId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
   }
 }

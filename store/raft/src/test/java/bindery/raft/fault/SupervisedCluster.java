@@ -46,9 +46,8 @@ final class SupervisedCluster implements AutoCloseable {
   static final int NODES_MAX = 9;
 
   /**
-   * The time after which a condition counts as failed. A healthy cluster needs a few seconds. If
-   * the leader is cut off while it adds a member, the timeouts of that addition and of the new
-   * member's download add up to 90 s.
+   * The time after which a condition counts as failed. A healthy cluster needs a few seconds. The
+   * addition of a silent member fails after a minute, and that member's download can time out next.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("fault.timeout", 240));
 

@@ -21,7 +21,9 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +128,47 @@ class RatisLearnersTest {
                   TestCluster.propose(leader, TestCluster.barrier()) != null && addition.isDone());
       assertThat(addition).isCompletedExceptionally();
       assertThat(leader.parts().ratis.members()).isEqualTo(before);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void leader_losesItsMajorityAfterAddingALearner_stepsDown(@TempDir Path directory)
+      throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2)) {
+      // Ratis must wait longer for an event than the replica's periodic tasks pause.
+      cluster.with(options -> TestCluster.withElectionTimeout(Duration.ofSeconds(2), options));
+      String via = cluster.startAll().leader();
+      Member learner = cluster.joiningMember("n3");
+      cluster.start("n3");
+      change(cluster, via, new MemberChange.Add("n3", learner.address()));
+      cluster.crash("n3");
+      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+
+      cluster.crash(cluster.follower());
+
+      await().atMost(TestCluster.TIMEOUT).until(() -> !leader.isLeader());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void leader_losesItsMajorityDuringAnAddition_stepsDownBeforeTheAdditionTimesOut(
+      @TempDir Path directory) throws Exception {
+    try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+      String follower = cluster.follower();
+      List<Member> before = leader.members();
+      Member silent = new Member("n3", cluster.joiningMember("n3").address(), true);
+      CompletableFuture<RaftClientReply> addition =
+          leader.setMembers(before, List.of(before.get(0), before.get(1), silent));
+
+      cluster.crash(follower);
+
+      assertThat(addition)
+          .failsWithin(TestCluster.TIMEOUT.multipliedBy(2))
+          .withThrowableThat()
+          .withCauseInstanceOf(NotLeaderException.class);
     }
   }
 
