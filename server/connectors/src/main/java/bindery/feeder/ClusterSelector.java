@@ -188,7 +188,8 @@ final class ClusterSelector {
     List<String> denials = nodes.stream().flatMap(node -> node.denial().stream()).toList();
     if (!denials.isEmpty() && !denials.equals(loggedDenials)) {
       LOG.warn(
-          "event=other_cluster no listed node accepts this feeder, and it keeps trying: {}",
+          "event=other_cluster no listed node accepts this feeder, and it keeps trying: {}; start"
+              + " its own cluster, or run it with a certificate or user that these nodes accept",
           String.join("; ", denials));
     }
     loggedDenials = denials;
