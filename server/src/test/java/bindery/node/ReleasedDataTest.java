@@ -88,12 +88,12 @@ final class ReleasedDataTest {
 
   /** Returns the releases whose data is converted when it is opened. */
   static List<Released> converted() throws IOException {
-    return Released.all().stream().filter(each -> each.level() < Schema.LEVEL_MIN).toList();
+    return Released.selected().stream().filter(each -> each.level() < Schema.LEVEL_MIN).toList();
   }
 
   /** Returns the releases whose level this version runs. */
   static List<Released> unconverted() throws IOException {
-    return Released.all().stream().filter(each -> each.level() >= Schema.LEVEL_MIN).toList();
+    return Released.selected().stream().filter(each -> each.level() >= Schema.LEVEL_MIN).toList();
   }
 
   @Test
@@ -103,7 +103,7 @@ final class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#selected")
   void backup_isRestoredAndFinalized_andEqualsTheReference(Released released) throws Exception {
     String snapshot = released.file("snapshot").toString();
     List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
@@ -118,7 +118,7 @@ final class ReleasedDataTest {
         NodeContent.load(released.file("snapshot.reference.gz"))
             .withHoldCountsOf(NodeContent.load(released.file("data.reference.gz")));
     try (RunningNode node = startNode()) {
-      finalizeUpgrade(node);
+      finalizeUpgrade(node, released);
       try (NodeContentReader reader = new NodeContentReader(node.api())) {
         await().untilAsserted(() -> assertThat(reader.holds()).isEqualTo(reference.holds()));
       }
@@ -146,7 +146,7 @@ final class ReleasedDataTest {
       assertEqualContent(read(node, released, reference), reference);
       assertRecordedAnswers(node, released);
 
-      finalizeUpgrade(node);
+      finalizeUpgrade(node, released);
       assertRecordedAnswers(node, released);
     }
   }
@@ -160,7 +160,7 @@ final class ReleasedDataTest {
     NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
 
     try (RunningNode node = startNode()) {
-      finalizeUpgrade(node);
+      finalizeUpgrade(node, released);
       assertEqualContent(read(node, released, reference), reference);
       assertRecordedAnswers(node, released);
     }
@@ -183,7 +183,7 @@ final class ReleasedDataTest {
   }
 
   @ParameterizedTest
-  @MethodSource("bindery.released.Released#all")
+  @MethodSource("bindery.released.Released#selected")
   void tailer_withoutAConvertedTail_resumesWithoutAResync(Released released) throws Exception {
     released.unpack(converted().contains(released) ? "stopped.tar.gz" : "data.tar.gz", directory);
 
@@ -214,13 +214,14 @@ final class ReleasedDataTest {
         .doesNotExist();
   }
 
-  /** Raises the level as an operator does, waits for its jobs, and verifies all rows. */
-  private void finalizeUpgrade(RunningNode node) {
-    String note = "upgrade: the cluster has level " + Schema.LEVEL_MIN;
-    assertThat(health(node)).containsPattern("Note: .*" + note + ".* bindery upgrade finalize");
-
-    assertThat(command("upgrade", "finalize", "--server", node.api()).err())
-        .contains("now at level " + Schema.LEVEL_SUPPORTED);
+  /** Raises a lower level as an operator does, waits for the jobs, and verifies all rows. */
+  private void finalizeUpgrade(RunningNode node, Released released) {
+    if (released.level() < Schema.LEVEL_SUPPORTED) {
+      String note = "upgrade: the cluster has level " + Schema.LEVEL_MIN;
+      assertThat(health(node)).containsPattern("Note: .*" + note + ".* bindery upgrade finalize");
+      assertThat(command("upgrade", "finalize", "--server", node.api()).err())
+          .contains("now at level " + Schema.LEVEL_SUPPORTED);
+    }
 
     try (NodeContentReader reader = new NodeContentReader(node.api())) {
       assertThat(reader.awaitJobs().getLevel()).isEqualTo(Schema.LEVEL_SUPPORTED);

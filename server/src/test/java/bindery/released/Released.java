@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,6 +27,24 @@ public record Released(Path directory) {
     try (Stream<Path> directories = Files.list(ROOT)) {
       return directories.filter(Files::isDirectory).sorted().map(Released::new).toList();
     }
+  }
+
+  /**
+   * Returns the releases whose data a test should open. That is every release, or with the system
+   * property {@code released.few}, the last release of the oldest and of the two newest levels.
+   */
+  public static List<Released> selected() throws IOException {
+    return Boolean.getBoolean("released.few") ? few(all()) : all();
+  }
+
+  /** Selects from releases that are sorted by name. */
+  static List<Released> few(List<Released> releases) {
+    NavigableMap<Integer, Released> lastOfLevel = new TreeMap<>();
+    releases.forEach(each -> lastOfLevel.put(each.level(), each));
+    return List.of(
+        lastOfLevel.firstEntry().getValue(),
+        lastOfLevel.lowerEntry(lastOfLevel.lastKey()).getValue(),
+        lastOfLevel.lastEntry().getValue());
   }
 
   /** Returns the releases whose interfaces this version must keep. */
