@@ -26,5 +26,8 @@ forget_system_test_results() {
   rm -f deploy/target/failsafe-reports/failsafe-summary.xml
 }
 
-# deploy/test runs these system tests, and deploy/verify all others.
+# Opens the data of the oldest and the two newest levels only, so that the time does not grow with each release.
+few_releases=-Dreleased.few=true
+
+# deploy/test runs these system tests, and deploy/verify others.
 basic_system_tests=ThreeNodesIT,ProtocolKeptIT

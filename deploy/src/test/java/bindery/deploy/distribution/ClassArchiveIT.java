@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>The JVM silently ignores an archive that does not match, so no other test would notice. The
  * test counts classes because timings depend on the machine.
  */
+@Tag("main-path")
 final class ClassArchiveIT {
   private static final int EXIT_UNREACHABLE = 7;
 

@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Validates the Containerfile, the Compose file and the Kubernetes manifest. The packaged program
  * checks the node configurations, and the Kubernetes API types check the objects.
  */
+@Tag("main-path")
 final class ContainerFilesIT {
   private static final String TLS = "/etc/bindery/tls";
   private static final String POD_CONFIG = "kubernetes/config/bindery.yaml";

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>With {@code -Dpages.write=true}, it also writes the README's picture.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("main-path")
 final class FirstRunIT {
   private static final Pattern DEV_PORT = Pattern.compile("(?<=127\\.0\\.0\\.1:)154\\d\\d");
   private static final String EAST = "0003000102005e100001";

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ final class SbomIT {
   }
 
   @Test
+  @Tag("main-path")
   void debianPackage_containsSbomAndNotices() throws Exception {
     Path debDirectory = Path.of(System.getProperty("bindery.debs"));
     Path deb;

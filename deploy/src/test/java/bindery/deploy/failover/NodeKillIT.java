@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -95,6 +96,7 @@ final class NodeKillIT {
 
   // Each node is killed once, including the one that serves the subscription.
   @Test
+  @Tag("main-path")
   void follow_whileNodesAreKilled_printsEveryChange() throws Exception {
     feedFollowedRelay(1, 1, 10);
     Path output = directory.resolve("followed");

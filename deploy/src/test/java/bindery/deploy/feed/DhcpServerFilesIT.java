@@ -27,6 +27,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -372,6 +373,7 @@ final class DhcpServerFilesIT {
   }
 
   @Test
+  @Tag("main-path")
   void realDhcpd_fedAsDocumented_yieldsAllClients() throws Exception {
     Path leaseFile = write("dhcpd6.leases", "");
     CommandResult served =
@@ -533,6 +535,7 @@ final class DhcpServerFilesIT {
   }
 
   @Test
+  @Tag("main-path")
   void libraryExample_printsTheLeases_andFailsWithoutAServer() throws Exception {
     write("LinkLeases.java", codeBlocks("api/java.md", "java").get(0));
     String command =

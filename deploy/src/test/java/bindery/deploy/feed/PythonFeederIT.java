@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -125,6 +126,7 @@ final class PythonFeederIT {
   }
 
   @Test
+  @Tag("main-path")
   void feed_connectedNodeKilled_losesNothing() throws Exception {
     SimulatedDhcpServer server = new SimulatedDhcpServer(subnet(1));
     Files.writeString(leaseListFile(1), server.leaseList(0, 40));

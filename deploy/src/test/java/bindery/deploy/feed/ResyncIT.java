@@ -23,6 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -100,6 +101,7 @@ final class ResyncIT {
   }
 
   @Test
+  @Tag("main-path")
   void resync_withFewerLeases_removesTheRestOnEveryNode() {
     run("", 1, "link", "put", "resync", "2001:db8:e::/64");
     run(lines("2001:db8:e", 30), 1, "feed", "json", "-", "--sync", "--source", "r");
@@ -163,6 +165,7 @@ final class ResyncIT {
   }
 
   @Test
+  @Tag("main-path")
   void link_addedAfterItsBindings_rehomesThemInStepsOnEveryNode() {
     run(lines("2001:db8:f", MANY), 1, "feed", "json", "-", "--source", "late");
     PackagedProgram.CommandResult put = run("", 2, "link", "put", "late", "2001:db8:f::/64");

@@ -2,6 +2,7 @@ package bindery.deploy.kea;
 
 import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ final class KeaLossIT {
   }
 
   @Test
+  @Tag("main-path")
   void haBackup_withOneNode_holdsTheLostLeases(@TempDir Path directory) throws Exception {
     Testbed.run(directory, testbed -> KeaLossRun.run(testbed, "kea-ha", 1));
   }

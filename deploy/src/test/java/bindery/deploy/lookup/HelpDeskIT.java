@@ -27,6 +27,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>With {@code -Dpages.write=true}, it also writes the manual's picture of the console.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("main-path")
 final class HelpDeskIT {
   private static final String PREFIX = "3fff:0:0:100::/56";
   private static final Router ANNA = new Router("02:00:5e:00:53:07", "fritz-7", "ge-0/0/7");

@@ -28,12 +28,14 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Asks a packaged cluster with mutual TLS each question of docs/lookup.md. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("main-path")
 final class LookupIT {
   private static final String ALICE = "0003000102005e20000b";
   private static final String BOB = "00020000abcd02";

@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends the alerts of each failure to a real Alertmanager with the packaged configuration. Each
  * failure is another cluster, and the earlier ones keep firing, so no cluster may inhibit another.
  */
+@Tag("main-path")
 final class AlertInhibitionIT {
   private static String rules;
   private static AlertmanagerProcess alertmanager;

@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * healthy, with a dead node, and without a quorum. The console runs in one Chromium tab.
  */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("main-path")
 final class MonitoringIT {
   private static final Path SCREENSHOTS = Path.of("target");
 

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the commands of docs/maintain.md, docs/recover.md and docs/upgrade.md in order against three
  * packaged nodes. It checks their output and that the nodes log valid JSON.
  */
+@Tag("main-path")
 final class OperateDocIT {
   private static final List<String> PAGES = List.of("maintain.md", "recover.md", "upgrade.md");
   private static final Pattern SERVER = Pattern.compile("--server n([1-4])");

@@ -6,6 +6,7 @@ import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.cluster.Cluster;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that {@code bindery recover} starts a new cluster from the data directory of the only
  * surviving member. That member was killed too, and no acknowledged update may be lost.
  */
+@Tag("main-path")
 final class RecoverIT {
   private static final int LINES = 500;
 

@@ -11,12 +11,14 @@ import bindery.deploy.testbed.network.Haproxy;
 import bindery.deploy.testbed.router.Router;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests HAProxy's fallback to Kea, whose own answers omit the other subnets of a shared network.
  */
+@Tag("main-path")
 final class SharedNetworkFallbackIT {
   @Test
   void router_whileOnlyKeaAnswers_keepsTheRoutesOfAllSubnets(@TempDir Path directory)

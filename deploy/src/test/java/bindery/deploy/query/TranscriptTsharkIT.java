@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * report the empty DONE and the REPLY to STARTTLS (RFC 7653 9.1) as malformed, because it knows
  * neither on this kind of connection.
  */
+@Tag("main-path")
 final class TranscriptTsharkIT {
   private static final Path TRANSCRIPTS =
       Path.of("..", "server", "src", "test", "resources", "transcripts");

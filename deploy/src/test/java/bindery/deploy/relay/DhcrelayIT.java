@@ -2,6 +2,7 @@ package bindery.deploy.relay;
 
 import bindery.deploy.testbed.Testbed;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -9,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the routes of generated routers that run dhcrelay. {@code -Dlayouts.count=N
  * -Dlayouts.seed=N} set the number of layouts, up to 99, and the seed of the first.
  */
+@Tag("main-path")
 final class DhcrelayIT {
   @Test
   void packets_afterAReboot_reachTheirOwnCustomer(@TempDir Path directory) throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -95,6 +96,7 @@ final class MutualTlsIT {
 
   @Test
   @Order(1)
+  @Tag("main-path")
   void cluster_isHealthyAndEnforcesRoles() {
     await()
         .atMost(TIMEOUT)
@@ -352,6 +354,7 @@ final class MutualTlsIT {
 
   @Test
   @Order(4)
+  @Tag("main-path")
   void renewedCertificates_areReloadedWithoutRestartOrFailedQuery() throws Exception {
     AtomicBoolean isDone = new AtomicBoolean();
     AtomicInteger queryCount = new AtomicInteger();
@@ -406,6 +409,7 @@ final class MutualTlsIT {
 
   @Test
   @Order(5)
+  @Tag("main-path")
   void revokedClient_isRejectedWithoutRestart_andOthersAreNot() throws Exception {
     String pki = cluster.caDirectory().toString();
     program

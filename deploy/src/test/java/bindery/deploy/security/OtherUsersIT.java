@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Sends requests to each port of a node without TLS as two of Debian's system users. The node has
  * the group of {@code daemon}, and {@code nobody} is a stranger. Needs root.
  */
+@Tag("main-path")
 final class OtherUsersIT {
   private static final String CLIENT = "0003000102005e200001";
   private static final String ADDRESS = "2001:db8:1::77";

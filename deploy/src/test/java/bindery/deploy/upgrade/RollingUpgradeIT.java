@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +77,7 @@ final class RollingUpgradeIT {
 
   @Test
   @Order(2)
+  @Tag("main-path")
   void rollingUpgrade_failsNoQueryAndLosesNothing() throws Exception {
     cluster.whileFeeding(
         () -> {
@@ -105,6 +107,7 @@ final class RollingUpgradeIT {
 
   @Test
   @Order(3)
+  @Tag("main-path")
   void finalize_allMembersUpgraded_writesLaterRowsInNewFormat() throws Exception {
     int before = cluster.clientCount();
     cluster.whileQuerying(

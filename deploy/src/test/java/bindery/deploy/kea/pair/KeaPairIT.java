@@ -3,6 +3,7 @@ package bindery.deploy.kea.pair;
 import bindery.deploy.kea.KeaRunParameters;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -10,6 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests a hot-standby pair of the newest Kea through a network partition, during which both servers
  * serve clients.
  */
+@Tag("main-path")
 final class KeaPairIT {
   @Test
   void pair_afterSplitBrain_nodesMatchMergedLeases(@TempDir Path directory) throws Exception {
