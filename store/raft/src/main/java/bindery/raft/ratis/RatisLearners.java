@@ -6,6 +6,7 @@ import static bindery.raft.ratis.RatisInternals.ELECTION_TIMER_STOPPED;
 import static bindery.raft.ratis.RatisInternals.FOLLOWER_CATCH_UP;
 import static bindery.raft.ratis.RatisInternals.SERVER_ROLE;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,9 @@ import org.apache.ratis.server.leader.LeaderState;
 
 /** Works around faults in Ratis 3.3.0's handling of learners, which it calls listeners. */
 final class RatisLearners {
+  // While a joining node still answers, a voter's pause must not end its download.
+  private static final Duration JOINING_SILENCE_MIN = Duration.ofSeconds(15);
+
   private RatisLearners() {}
 
   /**
@@ -55,11 +59,11 @@ final class RatisLearners {
   }
 
   /**
-   * If this follower is joining, makes the leader check that it still has a majority, and whether
-   * the follower has caught up or timed out.
+   * If this follower is joining, makes the leader check whether it has caught up or timed out. If
+   * it has fallen silent, the leader also checks that it still has a majority.
    *
-   * <p>Ratis skips the first check during an addition. It runs the second only after the follower's
-   * reply, and when the leader is idle.
+   * <p>Ratis runs the first check only after the follower's reply, and when the leader is idle. It
+   * skips the second during an addition.
    */
   static void checkIfJoining(
       RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
@@ -68,9 +72,10 @@ final class RatisLearners {
     if (!leader.isFollowerBootstrapping(follower) || isMember(division, follower)) {
       return;
     }
-    synchronized (division) {
-      if ((boolean) CHECK_LEADERSHIP.call(leader)) {
-        leader.onFollowerSuccessAppendEntries(follower); // only schedules the second check
+    leader.onFollowerSuccessAppendEntries(follower); // only schedules the first check
+    if (follower.getLastRpcResponseTime().elapsedTimeMs() > JOINING_SILENCE_MIN.toMillis()) {
+      synchronized (division) {
+        CHECK_LEADERSHIP.run(leader);
       }
     }
   }

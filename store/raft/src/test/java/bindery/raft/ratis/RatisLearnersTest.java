@@ -160,6 +160,7 @@ class RatisLearnersTest {
       String follower = cluster.follower();
       List<Member> before = leader.members();
       Member silent = new Member("n3", cluster.joiningMember("n3").address(), true);
+      long startNanos = System.nanoTime();
       CompletableFuture<RaftClientReply> addition =
           leader.setMembers(before, List.of(before.get(0), before.get(1), silent));
 
@@ -169,6 +170,9 @@ class RatisLearnersTest {
           .failsWithin(TestCluster.TIMEOUT.multipliedBy(2))
           .withThrowableThat()
           .withCauseInstanceOf(NotLeaderException.class);
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
+          .as("a voter's short pause must not end an addition")
+          .isGreaterThan(Duration.ofSeconds(10));
     }
   }
 
