@@ -36,8 +36,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -51,6 +53,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +79,9 @@ final class ReleasedDataTest {
   private static final int FIRST_LEVEL_WITH_TIMELINE = 6;
   private static final int DIFFERENCES_SHOWN = 5;
 
+  // Parsing a reference takes a large part of a test, and several tests need each.
+  private static final Map<Path, NodeContent> REFERENCES = new HashMap<>();
+
   @TempDir private Path directory = Path.of("");
 
   private record RunningNode(String api, String leasequery, Runnable stop)
@@ -96,6 +102,19 @@ final class ReleasedDataTest {
     return Released.selected().stream().filter(each -> each.level() >= Schema.LEVEL_MIN).toList();
   }
 
+  private static NodeContent reference(Released released, String name) throws IOException {
+    Path file = released.file(name);
+    if (!REFERENCES.containsKey(file)) {
+      REFERENCES.put(file, NodeContent.load(file));
+    }
+    return Objects.requireNonNull(REFERENCES.get(file));
+  }
+
+  @AfterAll
+  static void forgetReferences() {
+    REFERENCES.clear();
+  }
+
   @Test
   void recordings_coverEveryLevel() throws IOException {
     assertThat(Released.all().stream().map(Released::level).distinct())
@@ -104,6 +123,7 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("bindery.released.Released#selected")
+  @Tag("slow")
   void backup_isRestoredAndFinalized_andEqualsTheReference(Released released) throws Exception {
     String snapshot = released.file("snapshot").toString();
     List<String> recorded = Files.readAllLines(released.file("snapshot.txt"));
@@ -115,8 +135,8 @@ final class ReleasedDataTest {
     assertThat(restored.out().lines()).containsAll(recorded);
     // A backup can be older than the last count of a hold, which the new leader soon repeats.
     NodeContent reference =
-        NodeContent.load(released.file("snapshot.reference.gz"))
-            .withHoldCountsOf(NodeContent.load(released.file("data.reference.gz")));
+        reference(released, "snapshot.reference.gz")
+            .withHoldCountsOf(reference(released, "data.reference.gz"));
     try (RunningNode node = startNode()) {
       finalizeUpgrade(node, released);
       try (NodeContentReader reader = new NodeContentReader(node.api())) {
@@ -134,10 +154,11 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("unconverted")
+  @Tag("slow")
   void killedNode_ofASupportedLevel_hasItsHashAndEqualsTheReference(Released released)
       throws Exception {
     unpackKilledNode(released);
-    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+    NodeContent reference = reference(released, "data.reference.gz");
 
     try (RunningNode node = startNode()) {
       ObjectNode expected = hashFields(Files.readString(released.file("hash.json")));
@@ -157,7 +178,7 @@ final class ReleasedDataTest {
   void stoppedNode_isConvertedAndFinalized_andEqualsTheReference(Released released)
       throws Exception {
     released.unpack("stopped.tar.gz", directory);
-    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+    NodeContent reference = reference(released, "data.reference.gz");
 
     try (RunningNode node = startNode()) {
       finalizeUpgrade(node, released);
@@ -169,10 +190,11 @@ final class ReleasedDataTest {
 
   @ParameterizedTest
   @MethodSource("converted")
+  @Tag("slow")
   void killedNode_isConverted_andEqualsTheReferenceApartFromTheHistoryOfItsTail(Released released)
       throws Exception {
     unpackKilledNode(released);
-    NodeContent reference = NodeContent.load(released.file("data.reference.gz"));
+    NodeContent reference = reference(released, "data.reference.gz");
 
     try (RunningNode node = startNode()) {
       // The store was last flushed for the backup, so everything after that is the tail.
@@ -303,7 +325,7 @@ final class ReleasedDataTest {
    */
   private static void assertEqualContentUpToBackup(
       NodeContent actual, NodeContent reference, Released released) throws IOException {
-    NodeContent backup = NodeContent.load(released.file("snapshot.reference.gz"));
+    NodeContent backup = reference(released, "snapshot.reference.gz");
     Predicate<String> isInBackup = backup.historyByAddress()::containsKey;
     long lastItemMillis =
         backup.sources().stream().mapToLong(SourceStatus::getLastItemMillis).max().orElseThrow();
@@ -398,8 +420,7 @@ final class ReleasedDataTest {
     Path position = directory.resolve("position");
     PositionFileRelocator.relocate(position, leases);
 
-    Map<String, String> expected =
-        clientsOfKea(NodeContent.load(released.file("data.reference.gz")).leases());
+    Map<String, String> expected = clientsOfKea(reference(released, "data.reference.gz").leases());
     List<String> rows = Files.readAllLines(leases);
     for (String row : rows.subList(rows.size() - APPENDED, rows.size())) {
       String[] columns = row.split(",", 3);

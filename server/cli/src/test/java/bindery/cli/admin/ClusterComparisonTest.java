@@ -22,11 +22,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks when the commands that call every server report different clusters. */
+@Tag("slow")
 final class ClusterComparisonTest {
   private static final String ERROR = "Error: the servers belong to 2 different clusters";
   private static final String RESTORE_ADVICE = "have the same DUID";
@@ -140,7 +142,8 @@ final class ClusterComparisonTest {
     start(unrelated(node("m1", "m1", "m2")), node("n1", "n1"));
     StringWriter err = new StringWriter();
 
-    Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), true))
+    Commands.forName(
+            new Invocation(Map.of(), InputStream.nullInputStream(), true), command, () -> {})
         .setOut(new PrintWriter(new StringWriter()))
         .setErr(new PrintWriter(err))
         .execute(command, serverOption());

@@ -106,7 +106,8 @@ final class HealthCommandTest {
   private CommandRun runOnTerminal() {
     StringWriter err = new StringWriter();
     int exit =
-        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), true))
+        Commands.forName(
+                new Invocation(Map.of(), InputStream.nullInputStream(), true), "health", () -> {})
             .setOut(new PrintWriter(new StringWriter()))
             .setErr(new PrintWriter(err))
             .execute("health", "--server=" + first.address() + "," + second.address());

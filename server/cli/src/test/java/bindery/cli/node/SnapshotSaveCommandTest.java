@@ -58,7 +58,7 @@ final class SnapshotSaveCommandTest {
     StandardOutput output = new StandardOutput(out);
     Invocation invocation =
         new Invocation(Map.of(), InputStream.nullInputStream(), output, false, terminalColumns);
-    return CommandRunner.withOutput(output, Commands.root(invocation))
+    return CommandRunner.withOutput(output, Commands.forName(invocation, "snapshot", () -> {}))
         .execute("snapshot", "save", "-", "--server", node.address());
   }
 

@@ -187,7 +187,10 @@ public final class QueryOutputTest {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     OptionalInt width = columns == 0 ? OptionalInt.empty() : OptionalInt.of(columns);
     CommandLine root =
-        Commands.root(new Invocation(Map.of(), InputStream.nullInputStream(), bytes, false, width));
+        Commands.forName(
+            new Invocation(Map.of(), InputStream.nullInputStream(), bytes, false, width),
+            "query",
+            () -> {});
     StringWriter err = new StringWriter();
     root.setOut(new PrintWriter(bytes, true, StandardCharsets.UTF_8));
     root.setErr(new PrintWriter(err));

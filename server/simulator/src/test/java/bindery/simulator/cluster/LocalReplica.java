@@ -25,6 +25,7 @@ final class LocalReplica implements ReplicatedStore {
 
   private static final long TERM = 1;
   private static final long IDLE_MILLIS_MAX = 5_000;
+  private static final Object MEMBER = newMember();
 
   private final BindingStore store;
   private final Scheduler clock;
@@ -84,13 +85,16 @@ final class LocalReplica implements ReplicatedStore {
   // The baseline needs the package of release 1.0.0, where the class Member is in another package.
   @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"})
   private static <T> T member() {
+    return (T) MEMBER;
+  }
+
+  private static Object newMember() {
     try {
-      return (T)
-          MemberStatus.class
-              .getRecordComponents()[0]
-              .getType()
-              .getConstructor(String.class, String.class, boolean.class)
-              .newInstance(NAME, NAME + ":5471", false);
+      return MemberStatus.class
+          .getRecordComponents()[0]
+          .getType()
+          .getConstructor(String.class, String.class, boolean.class)
+          .newInstance(NAME, NAME + ":5471", false);
     } catch (ReflectiveOperationException e) {
       throw new LinkageError("MemberStatus has changed", e);
     }
