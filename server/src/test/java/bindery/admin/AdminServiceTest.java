@@ -65,11 +65,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 
 /** Tests the admin service on a real single-node cluster whose software supports one more level. */
+@Tag("slow")
 final class AdminServiceTest {
   private static final int LEVEL = Schema.LEVEL_MIN;
   private static final int NEXT_LEVEL = LEVEL + 1;

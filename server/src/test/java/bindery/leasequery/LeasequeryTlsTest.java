@@ -46,6 +46,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests bulk leasequery over TLS with the JDK's sockets. */
+@Tag("slow")
 final class LeasequeryTlsTest {
   private static final int CLIENTS = 700;
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -226,7 +227,6 @@ final class LeasequeryTlsTest {
   }
 
   @Test
-  @Tag("slow")
   void answers_readLate_areComplete() throws Exception {
     try (RawRequestor requestor = connect(edge.client("edge-7", Role.VIEWER))) {
       StringBuilder queries = new StringBuilder();

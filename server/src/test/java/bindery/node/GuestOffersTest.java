@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests on a real node when an owner counts as empty, and which guest makes room for a new one. */
+@Tag("slow")
 final class GuestOffersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int GUESTS_MAX = 124;
@@ -151,7 +152,6 @@ final class GuestOffersTest {
   }
 
   @Test
-  @Tag("slow")
   void fullSource_losesItsOldestGuestWithoutALiveLeaseOrAServedClient() throws Exception {
     feed(owner(), FeedOptions.DEFAULT.asService(), 1, 1, now - 60);
     feedAsGuest("has-served", 1, 1);

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Checks that this version still exports every metric of the released versions. A removed metric
  * would disappear from dashboards and alerts without any error.
  */
+@Tag("slow")
 final class MetricsKeptTest {
   private static final Pattern TYPE = Pattern.compile("(?m)^# TYPE (\\S+ \\S+)$");
   private static final Pattern LABELS = Pattern.compile("(?m)^([a-z_]+)\\{(.*)} \\S+$");

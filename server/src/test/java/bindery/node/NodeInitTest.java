@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code bindery node --init}, and real nodes that start with and without it. */
 @Timeout(180)
+@Tag("slow")
 final class NodeInitTest {
   private final HttpClient http = HttpClient.newHttpClient();
   private final Map<String, String> addresses = new HashMap<>();
@@ -68,7 +69,6 @@ final class NodeInitTest {
   }
 
   @Test
-  @Tag("slow")
   void hostsSetUpInTurn_lastOneJoins_andNoLaterInitCreatesACluster() throws Exception {
     for (String node : List.of("n1", "n2", "n3")) {
       configure(node, "n1", "n2", "n3");

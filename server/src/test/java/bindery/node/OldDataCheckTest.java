@@ -12,10 +12,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what {@code node --check} reports and {@code dev} report about old data. */
+@Tag("slow")
 class OldDataCheckTest {
   private static final String NOTE = "has level 5; this version converts it to level 11";
 

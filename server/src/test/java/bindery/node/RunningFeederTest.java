@@ -65,6 +65,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests on a real node that a running feeder keeps its source right. Each test has its own source.
  */
+@Tag("slow")
 final class RunningFeederTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final AtomicInteger NETWORKS = new AtomicInteger();
@@ -218,7 +219,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void secondFeeder_isAGuestUntilTheFirstHasStopped_andThenHoldsWhatItLacks() throws Exception {
     Feeder first = new Feeder("live", leaseFile("first", 3), 1).awaitOutput("resynced", 1);
     long session = check().getSession();
@@ -281,7 +281,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void feederWhoseGrantsAnotherHasReportedSince_cannotStartAHold() throws Exception {
     new Feeder("live", leaseFile("standby", 3), 1).awaitOutput("resynced", 1);
     assertThat(check().getCanHold()).isTrue();
@@ -295,7 +294,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void restartedGuest_keepsItsName_andItsTakeoverMakesHistoryUnknownFromTheLastGrant()
       throws Exception {
     Path original = leaseFile("first", 3);
@@ -328,7 +326,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void stoppedGuest_isWarnedAbout_onlyIfItHasServedAClient() throws Exception {
     Path original = leaseFile("first", 3);
     grant(original, 4, Instant.now().minusSeconds(60));
@@ -431,7 +428,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void importWithNewerGrants_isKeptUntilTheServerWritesTheFeedersFile() throws Exception {
     Path outdated = leaseFile("outdated", 2);
     Files.setLastModifiedTime(outdated, FileTime.from(Instant.now().minusSeconds(600)));
@@ -457,7 +453,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void importWithNewerGrants_isUndoneIfTheServerConfirmsTheFeedersFile() throws Exception {
     Path quiet = leaseFile("quiet", 2);
     Files.setLastModifiedTime(quiet, FileTime.from(Instant.now().minusSeconds(600)));
@@ -577,7 +572,6 @@ final class RunningFeederTest {
   }
 
   @Test
-  @Tag("slow")
   void importAndDeletions_areUndone() throws Exception {
     Feeder feeder = new Feeder("live", leaseFile("leases", 3), 1).awaitOutput("resynced", 1);
     String importOld = "feed kea-csv --source " + source + " " + leaseFile("old", 2);

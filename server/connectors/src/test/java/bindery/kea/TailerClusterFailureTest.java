@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests how the lease file tailer handles cluster failures and rejections, and what it saves as its
  * position.
  */
+@Tag("slow")
 final class TailerClusterFailureTest extends TailerTestBase {
   TailerClusterFailureTest(@TempDir Path directory) throws IOException {
     super(directory);
@@ -72,7 +73,6 @@ final class TailerClusterFailureTest extends TailerTestBase {
   }
 
   @Test
-  @Tag("slow")
   void run_killedWithRowsNotAcknowledged_feedsThemAgain() throws Exception {
     kea.append(KeaLeaseFileSimulator.grantRow(1, CLTT));
     RunningTailer first = start().awaitCaughtUp();

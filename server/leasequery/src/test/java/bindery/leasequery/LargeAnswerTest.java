@@ -42,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests answers that exceed all buffers, with slow readers, resets, time limits and server
  * shutdown.
  */
+@Tag("slow")
 final class LargeAnswerTest {
   private static final int LARGE = 1_200;
   private static final String LARGE_LINK = "20010db8000b00000000000000001234";
@@ -170,7 +171,6 @@ final class LargeAnswerTest {
 
   // S-07: filling pauses while the socket is full, and resumes afterwards.
   @Test
-  @Tag("slow")
   void slowReader_thatReadsAgainInTime_getsTheWholeAnswer() throws IOException {
     fixture.start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 16 << 10)) {
@@ -200,7 +200,6 @@ final class LargeAnswerTest {
   }
 
   @Test
-  @Tag("slow")
   void steadySlowReader_doesNotPinOldMemtables() throws Exception {
     fixture.start();
     ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();
@@ -273,7 +272,6 @@ final class LargeAnswerTest {
 
   // S-12, V-26: the status is sent while the socket is open, and close releases every snapshot.
   @Test
-  @Tag("slow")
   void stop_midStream_sendsQueryTerminatedAndReleasesSnapshot() throws Exception {
     fixture.start();
     try (RawRequestor requestor = new RawRequestor(fixture.address(), 64 << 10)) {
@@ -293,7 +291,6 @@ final class LargeAnswerTest {
 
   // S-12, S-48: the kernel buffers no more than a slow requestor can read during shutdown.
   @Test
-  @Tag("slow")
   void stop_slowReader_getsQueryTerminated() throws Exception {
     fixture.start();
     ScheduledExecutorService ticks = Executors.newSingleThreadScheduledExecutor();

@@ -32,10 +32,12 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what happens to connections beyond max-connections, over real sockets. */
+@Tag("slow")
 final class WaitQueueTest {
   private static final ByteString LARGE_OPTION = hex(option(39, "ab".repeat(16_000)));
   private static final String SMALL_LINK = "20010db8000a00000000000000000000";

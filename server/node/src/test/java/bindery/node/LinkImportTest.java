@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks against a real node that an import of Kea's links applies all of them or none. */
+@Tag("slow")
 final class LinkImportTest {
   private static KeaLink link(String name, int subnet) {
     return new KeaLink(
@@ -97,7 +98,6 @@ final class LinkImportTest {
   }
 
   @Test
-  @Tag("slow")
   void apply_thousandsOfLinksAndAnInvalidOne_takesFewEntriesAndLines(@TempDir Path directory)
       throws Exception {
     List<KeaLink> links =
@@ -120,7 +120,6 @@ final class LinkImportTest {
   }
 
   @Test
-  @Tag("slow")
   void apply_manyLinksOrAnInvalidOne_isAllOrNothing(@TempDir Path directory) throws Exception {
     List<KeaLink> links =
         new ArrayList<>(IntStream.rangeClosed(1, 500).mapToObj(i -> link("kea/" + i, i)).toList());

@@ -30,12 +30,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks against a real node that a feeder removes nothing from a link while a lease uses it. */
+@Tag("slow")
 final class LinkRemovalTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String FIRST = "{'id':1, 'subnet':'2001:db8:1::/64'}";

@@ -25,10 +25,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests when a node starts accepting leasequery connections. */
+@Tag("slow")
 final class NodeListenTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that a running node reports the cluster's state, its warnings, the progress of a first
  * sync, and stopped sources.
  */
+@Tag("slow")
 final class NodeStatusTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -53,7 +54,6 @@ final class NodeStatusTest {
   }
 
   @Test
-  @Tag("slow")
   void queryz_whileTheOnlySourceIsSilent_failsOnlyWithQuorum(@TempDir Path directory)
       throws Exception {
     Item heartbeat = Item.newBuilder().setAlive(Alive.getDefaultInstance()).build();

@@ -27,10 +27,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that no snapshot is sent before the cluster is bootstrapped. */
+@Tag("slow")
 final class SnapshotSenderTest {
   /**
    * Returns options for a member whose only peer never starts, so that bootstrap cannot complete.

@@ -29,6 +29,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Feeds random exchanges to a store that scans, and to one that gets its search index at a random
  * time. Every search must find the same in both: before, during and after the job that fills it.
  */
+@Tag("slow")
 final class SearchIndexPropertyTest {
   private static final int STEPS = 90;
   private static final int STEPS_PER_COMPARISON = 30;

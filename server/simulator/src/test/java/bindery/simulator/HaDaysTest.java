@@ -6,9 +6,11 @@ import bindery.GeneratedCases;
 import bindery.simulator.day.Day;
 import bindery.simulator.judge.Score;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code kea-ha} on days with reordered updates, partitions and unreported changes. */
+@Tag("slow")
 final class HaDaysTest {
   @Test
   @SuppressWarnings("try") // closing the log is its only use

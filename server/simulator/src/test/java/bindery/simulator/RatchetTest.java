@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import bindery.Checkout;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -23,6 +24,7 @@ final class RatchetTest {
 
   @Test
   @SuppressWarnings("try") // closing the log is its only use
+  @Tag("slow")
   void days_areNoWorseThanRecorded() throws IOException, InterruptedException {
     int count = Integer.getInteger("simulated.days", 8);
     assertThat(count).as("-Dsimulated.days").isBetween(1, RATCHET_DAYS);

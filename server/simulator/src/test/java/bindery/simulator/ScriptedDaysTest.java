@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks on small days that the events reach the product, and that the judge counts what it should.
  */
+@Tag("slow")
 final class ScriptedDaysTest {
   private final Story story = new Story();
 
@@ -151,7 +152,6 @@ final class ScriptedDaysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kea-csv", "kea-ha"})
-  @Tag("slow")
   void crashesThatLoseNoRow_causeNoHold(String setup) {
     var unused =
         play(
@@ -167,7 +167,6 @@ final class ScriptedDaysTest {
     "kea-csv, 120 restore 120; 480 kill-feeder A 30",
     "kea-csv, 120 failover power-off at-t1 no-reload; 600 failover power-off at-t1 no-reload"
   })
-  @Tag("slow")
   void outageRestoreOrFailback_isNoSnapshot(String setup, String events) {
     var unused = play(setup, events);
 
@@ -177,7 +176,6 @@ final class ScriptedDaysTest {
   // The loss is known before the cluster can store it, and the feeder restarts meanwhile.
   @ParameterizedTest
   @ValueSource(strings = {"kea-csv", "kea-ha"})
-  @Tag("slow")
   void powerCutThatAlsoStopsTheCluster_stillHoldsTheLeases(String setup) {
     var unused =
         play(setup, "120 power-cut newcomers A 30 30; 150 node-down 180; 270 stop-feeder A 30");
@@ -186,7 +184,6 @@ final class ScriptedDaysTest {
   }
 
   @Test
-  @Tag("slow")
   void guestThatHasLostRows_takesOverAtTheFirstAttempt() {
     var unused =
         play(
@@ -212,7 +209,6 @@ final class ScriptedDaysTest {
     "kea-csv, 120 empty-link 5 release, 33",
     "kea-csv, 120 renumber 2, 42"
   })
-  @Tag("slow")
   void ordinaryLife_losesNoRoute_andRaisesNoWarning(String setup, String event, int prefixes) {
     Scores scores = play(setup, event);
 
@@ -229,7 +225,6 @@ final class ScriptedDaysTest {
     "kea-ha-pair, 120 reinstall 120, Host B has a new machine ID",
     "kea-ha, 120 try-spare 3 release 300, The warning duplicate-feeder ends"
   })
-  @Tag("slow")
   void plannedJob_losesNoRoute(String setup, String event, String reaction) {
     Scores scores = play(setup, event);
 
@@ -329,7 +324,6 @@ final class ScriptedDaysTest {
         "60 move 1 rebind; 600 stop-feeder B 99999",
         "60 spare copy warm; 240 kill-feeder A 99999; 300 stop-feeder B 30"
       })
-  @Tag("slow")
   void hostThatServesWithoutAFeeder_isWarnedAbout(String events) {
     Scores scores = play("kea-csv", events + "; 660 arrive 30; 660 arrive 31");
 
@@ -357,7 +351,6 @@ final class ScriptedDaysTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"kea-csv", "kea-ha"})
-  @Tag("slow")
   void sameDayTwice_hasTheSameStory(String setup) {
     String events =
         "60 spare copy warm; 120 move 1 rebind; 300 node-down 30; 450 failover power-off new-ports reload";

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("slow")
 final class SimulatorTest {
   private static final String SETTINGS =
       "setup=kea-csv clients=2 pool=16 lifetime=120 affinity=true seconds=600";
@@ -80,7 +81,6 @@ final class SimulatorTest {
   }
 
   @Test
-  @Tag("slow")
   void shrink_printsADayThatTellAndReplayAccept() throws Exception {
     String day = SETTINGS + "; 30 reboot 1; 60 kill-feeder A 99999; 90 reload A";
     assertThat(run(day + " unfed-warned\n", "shrink")).as(errors()).isZero();

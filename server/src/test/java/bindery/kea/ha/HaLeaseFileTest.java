@@ -15,10 +15,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the feeders of a pair do with the rows of their servers' lease files. */
+@Tag("slow")
 final class HaLeaseFileTest extends SimulatedPairTestBase {
   // One more than the feeder keeps. The simulated servers have none of these leases.
   private static final int FLOOD_ROWS = 1_001;

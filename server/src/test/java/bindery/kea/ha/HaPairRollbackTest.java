@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests an HA pair that reverts to an older lease than the one in the cluster. */
+@Tag("slow")
 final class HaPairRollbackTest extends SimulatedPairTestBase {
 
   HaPairRollbackTest(@TempDir Path directory) {

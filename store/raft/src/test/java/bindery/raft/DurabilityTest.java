@@ -44,9 +44,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what a replica persists and when, and how it handles disk and startup failures. */
+@Tag("slow")
 class DurabilityTest {
   @Test
-  @Tag("slow")
   void kill_thenStart_replaysWhatWasAcknowledged(@TempDir Path directory) throws Exception {
     Set<String> acknowledged = new HashSet<>();
     Process child = ChildProcess.start(Child.class, directory.toString());

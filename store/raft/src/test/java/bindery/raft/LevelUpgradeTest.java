@@ -18,10 +18,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests level upgrades in a cluster whose members support different levels. */
+@Tag("slow")
 class LevelUpgradeTest {
   private static final int OLD = 11;
   private static final int NEW = 12;

@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that a member that has lost acknowledged entries cannot vote again. */
+@Tag("slow")
 class LostLogTest {
   private static final String DAMAGED = "n3";
 
@@ -37,7 +38,6 @@ class LostLogTest {
   }
 
   @Test
-  @Tag("slow")
   void start_emptiedDirectoryBeforeOthersAreUp_doesNotVoteAndIsRefused(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = CheckpointFetcherTest.startCluster(directory)) {
@@ -77,7 +77,6 @@ class LostLogTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void start_lostNewestSegment_isRefused(boolean isDeleted, @TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = CheckpointFetcherTest.startCluster(directory)) {

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how members handle damaged files and reverted data directories. */
+@Tag("slow")
 class SelfRepairTest {
   private static final int LOST_ENTRIES = 30;
 
@@ -132,7 +133,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void damagedTable_isNeitherLentNorSaved_andIsReplacedAtTheNextStart() throws Exception {
     cluster.purgeLog();
     damageTables("n1");
@@ -158,7 +158,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void damagedManifest_isFoundByAScrub_andTheStoreIsReplaced() throws Exception {
     flip(files("n3", "MANIFEST-.*").get(0), 20);
 
@@ -171,7 +170,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void damagedMetadataFiles_areRewrittenByAScrub() throws Exception {
     cluster.stop("n3");
     cluster.start("n3"); // so that Ratis has written no configuration in this run
@@ -195,7 +193,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void damageThatQueriesMeetOnAllMembers_stopsNone_andIsRemembered() throws Exception {
     startScrubbers();
     cluster
@@ -219,7 +216,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void repairRequestedOnAllMembers_startsWithTheOldStores_whichAScrubCanClear() throws Exception {
     cluster.stopAll();
     for (String node : List.of("n1", "n2", "n3")) {
@@ -254,7 +250,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void missingCurrentFile_isRepairedTwice_andThenTheDiskIsBlamed() throws Exception {
     for (int repair = 0; repair < 2; repair++) {
       cluster.stop("n3");
@@ -324,7 +319,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void revertedMember_electsNobodyUntilItHasCaughtUp() throws Exception {
     revertN2(true);
 
@@ -347,7 +341,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void copyOfMember_startsAtAnotherAddress_originalStillVotes() throws Exception {
     Path copy = Files.createDirectory(directory.resolve("copy"));
     Files.copy(cluster.dataDirectory("n2").resolve("starts"), copy.resolve("starts"));
@@ -375,7 +368,6 @@ class SelfRepairTest {
   }
 
   @Test
-  @Tag("slow")
   void lostEntries_areFoundWhenTheirLastHolderReturns() throws Exception {
     revertN2(false);
     commit("after");

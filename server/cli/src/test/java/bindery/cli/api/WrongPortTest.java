@@ -27,12 +27,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the errors for a command that is pointed at the port of another service. */
+@Tag("slow")
 final class WrongPortTest {
   private static final String PUT =
       "{\"op\":\"put\",\"client\":\"0003000102005e200001\",\"address\":\"2001:db8:a::1\",\"iaid\":1,\"preferred\":3600,\"valid\":7200,\"cltt\":1764000000}\n";

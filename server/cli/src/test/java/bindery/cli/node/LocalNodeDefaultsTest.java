@@ -24,12 +24,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /** Tests the commands that take their server and certificate from a node's configuration. */
+@Tag("slow")
 final class LocalNodeDefaultsTest {
   private static final String[] CHANGE = {"settings", "set", "--sweep-limit=5%"};
 

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
+@Tag("slow")
 final class ConfigReloaderTest {
   private final Queue<List<RequestorRule>> applied = new ConcurrentLinkedQueue<>();
   private final Queue<List<String>> appliedProxies = new ConcurrentLinkedQueue<>();
@@ -166,7 +167,6 @@ final class ConfigReloaderTest {
   }
 
   @Test
-  @Tag("slow")
   void reload_fileDeleted_isLoggedAndIgnored() throws Exception {
     write("'::1'", 10);
     try (ConfigReloader reloader = startReloader()) {
@@ -179,7 +179,6 @@ final class ConfigReloaderTest {
   }
 
   @Test
-  @Tag("slow")
   void reload_namesAMissingCertificate_isAProblem() throws Exception {
     write("'::1'", 10);
     try (ConfigReloader reloader = startReloader()) {

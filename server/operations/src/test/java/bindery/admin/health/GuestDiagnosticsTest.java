@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests the warnings about a second host. The feeder of the first host has granted leases to ten
  * clients on link a. Each test decides what link b has.
  */
+@Tag("slow")
 final class GuestDiagnosticsTest {
   private static final String OWNER = "kea-csv";
   private static final String GUEST = "kea-csv.guest-1";

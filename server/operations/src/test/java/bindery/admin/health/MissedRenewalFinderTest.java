@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * grants. Without a learned timer, a renewal is overdue after 80% of the lifetime and a grace of 60
  * s.
  */
+@Tag("slow")
 final class MissedRenewalFinderTest {
   private static final int LIFETIME = 600;
   private static final int OVERDUE = 550;

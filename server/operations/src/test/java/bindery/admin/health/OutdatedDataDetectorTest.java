@@ -22,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests how long after a feeder's stop the data of a real store counts as outdated. */
+@Tag("slow")
 final class OutdatedDataDetectorTest {
   private static final int SILENT_AFTER_SECONDS = 900;
   private static final int STEP_SECONDS = 30;
@@ -130,7 +131,6 @@ final class OutdatedDataDetectorTest {
   }
 
   @Test
-  @Tag("slow")
   void moreLinksThanTheSampleHas_areSampledEvenly() {
     for (int link = 1; link <= 300; link++) {
       grant(link, 1, link > 270 ? 240 : 1_200);

@@ -49,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Tests members that need a checkpoint because the log alone cannot bring them up to date. */
+@Tag("slow")
 public class CheckpointFetcherTest {
   private static final String LAGGING = "n3";
 
@@ -92,7 +93,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_behindPurgedLogOfBusyCluster_installsCheckpointAndCatchesUp(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
@@ -111,7 +111,6 @@ public class CheckpointFetcherTest {
   // A leader sends this notification after it has restarted a follower's appender. If that happens
   // before its first commit, the stores are empty, and Ratis cannot install an empty checkpoint.
   @Test
-  @Tag("slow")
   void notification_beforeTheFirstEntry_memberCatchesUpFromTheLog(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
@@ -148,7 +147,6 @@ public class CheckpointFetcherTest {
 
   // Only a leader whose log is too short asks a follower to install a checkpoint.
   @Test
-  @Tag("slow")
   void fetch_leaderChangesToOneWithTheWholeLog_installsTheCheckpoint(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
@@ -172,7 +170,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_storeMissingInIdleCluster_fetchesCheckpointFirst(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
@@ -189,7 +186,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_storeMissingInBusyCluster_fetchesCheckpointBeyondItsLog(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
@@ -220,7 +216,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_firstTimeLongAfterTheOthers_joins(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).with(TestCluster::withEarlyPurge)) {
       cluster.start("n1");
@@ -233,7 +228,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_oldLeaderWhoseLogEndsWhereTheOthersBegins_catchesUp(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
@@ -260,7 +254,6 @@ public class CheckpointFetcherTest {
 
   // Ratis deletes the log immediately and installs the checkpoint a little later.
   @Test
-  @Tag("slow")
   void start_killedDuringCheckpointInstall_fetchesItAgain(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
@@ -279,7 +272,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void deleteIfUnused_checkpointNeverInstalled_deletesItAfterAMinute(@TempDir Path directory)
       throws Exception {
     AtomicLong nanos = new AtomicLong();
@@ -308,7 +300,6 @@ public class CheckpointFetcherTest {
 
   // Earlier versions deleted a checkpoint in place, so a kill could leave part of it.
   @Test
-  @Tag("slow")
   void start_partialCheckpoint_usesItsOwnStore(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
       cluster.stop(LAGGING);
@@ -380,7 +371,6 @@ public class CheckpointFetcherTest {
   }
 
   @Test
-  @Tag("slow")
   void start_withEmptiedLogBeforeItJoined_catchesUp(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory)) {
       TestCluster.propose(cluster.get("n1"), TestCluster.link("after"));

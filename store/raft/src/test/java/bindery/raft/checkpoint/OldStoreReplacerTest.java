@@ -32,12 +32,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the start of a node whose store has an old level. */
+@Tag("slow")
 class OldStoreReplacerTest {
   private static final String OLD_STORE = "store-of-level-5";
 

@@ -7,10 +7,12 @@ import bindery.raft.TestCluster;
 import bindery.raft.model.ReplicaStatus;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a new leader is elected promptly after the leader stops. */
+@Tag("slow")
 class FastElectionTriggerTest {
   // The followers' election timeout is at least ten minutes.
   private static TestCluster onlyFirstElects(Path directory) throws Exception {

@@ -18,12 +18,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Tests leadership transfers to a dead member, and the workarounds for Ratis's transfer handling.
  */
+@Tag("slow")
 class LeadershipTransferTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests membership changes and leadership transfers on a running cluster. */
+@Tag("slow")
 class MemberChangeExecutorTest {
   private static void change(TestCluster cluster, String via, MemberChange change)
       throws Exception {
@@ -112,7 +113,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void promote_beforeTheLearnersFirstHeartbeat_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 1)) {
       Member joining = cluster.joiningMember("n4");
@@ -126,7 +126,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void replace_deadMemberWithEmptyNode_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       String dead = cluster.follower();
@@ -174,7 +173,6 @@ class MemberChangeExecutorTest {
   // Any two majorities then share a member, whichever configuration a new leader has.
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  @Tag("slow")
   void replace_changesOneVoterAtATime(boolean isOldAlive, @TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
@@ -208,7 +206,6 @@ class MemberChangeExecutorTest {
 
   // A reply can be lost, and a name can be mistyped.
   @Test
-  @Tag("slow")
   void replace_repeatedOrUnknownName_isIdempotentOrRefused(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
@@ -237,7 +234,6 @@ class MemberChangeExecutorTest {
 
   // A machine with a new disk keeps its address.
   @Test
-  @Tag("slow")
   void replace_deadMemberAtSameAddress_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       String dead = cluster.follower();
@@ -294,7 +290,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void replace_formerMembersName_isRefusedByLaterLeader(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       cluster.makeLeader("n1");
@@ -321,7 +316,6 @@ class MemberChangeExecutorTest {
 
   // As after a typing error in the first list of members.
   @Test
-  @Tag("slow")
   void add_nameOfRemovedMemberThatNeverRan_isRefused(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
       cluster.start("n1");
@@ -338,7 +332,6 @@ class MemberChangeExecutorTest {
 
   // Waiting nodes that list each other exchange heartbeats before either is a member.
   @Test
-  @Tag("slow")
   void add_nodeThatAMemberHasMetWhileWaiting_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 1)) {
       Member first = cluster.joiningMember("n2");
@@ -358,7 +351,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void add_nodeThatWasEmptiedWhileItWaited_succeeds(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 1)) {
       Member first = cluster.joiningMember("n2");
@@ -382,7 +374,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void change_invalidOrLosingQuorum_isRefused(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       String leader = cluster.leader();
@@ -472,7 +463,6 @@ class MemberChangeExecutorTest {
   }
 
   @Test
-  @Tag("slow")
   void stop_leaderWithoutSuccessor_stopsAnyway(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startCluster(directory, 3)) {
       String first = cluster.leader();

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the creation of a cluster from one member's directory after the loss of a majority. */
+@Tag("slow")
 class QuorumLossRecoveryTest {
   private static final Set<String> OTHERS = Set.of("n2", "n3");
 
@@ -108,7 +109,6 @@ class QuorumLossRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void recover_unreadableHistory_repairsOnlyTheCopy(@TempDir Path directory) throws Exception {
     Path killed = directory.resolve("killed");
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
@@ -140,7 +140,6 @@ class QuorumLossRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void recover_damagedLogTail_replaysEntriesBeforeIt(@TempDir Path directory) throws Exception {
     Path killed = directory.resolve("killed");
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
@@ -177,7 +176,6 @@ class QuorumLossRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void recover_nodeStillRuns_isRefused(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
       cluster.stop("n2");
@@ -187,7 +185,6 @@ class QuorumLossRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void recover_lostMemberStillAnswers_isRefused(@TempDir Path directory) throws Exception {
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {
       cluster.stop("n1");
@@ -252,7 +249,6 @@ class QuorumLossRecoveryTest {
   }
 
   @Test
-  @Tag("slow")
   void recover_damagedStore_leavesTargetEmpty(@TempDir Path directory) throws Exception {
     Path data;
     try (TestCluster cluster = startWithUnflushedEntry(directory.resolve("old"))) {

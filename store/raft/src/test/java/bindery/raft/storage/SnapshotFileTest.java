@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests saving, verifying and restoring snapshot files. */
+@Tag("slow")
 class SnapshotFileTest {
   private static Path save(TestCluster cluster, String node, Path file) throws IOException {
     try (OutputStream out = Files.newOutputStream(file)) {

@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that {@link RandomLog} keeps up with {@code log.proto}. */
+@Tag("slow")
 final class RandomLogTest {
   private static final int LOGS_MAX = 1_000;
 

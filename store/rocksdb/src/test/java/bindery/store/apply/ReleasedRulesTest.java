@@ -36,6 +36,7 @@ final class ReleasedRulesTest {
   }
 
   @Test
+  @Tag("slow")
   void firstLogsOnRowsOfOlderLevels_giveTheReleasedOutput() throws IOException {
     replayUpgradedClusters(0, FIRST_LOGS);
   }

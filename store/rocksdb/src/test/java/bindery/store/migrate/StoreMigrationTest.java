@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Converts the stores of hostile random logs, and compares them with what version 1.0.0 made of the
  * same logs by the rules of their own levels.
  */
+@Tag("slow")
 class StoreMigrationTest {
   private static final int RECORDED = 240;
   private static final int AT_LEAST = 40;

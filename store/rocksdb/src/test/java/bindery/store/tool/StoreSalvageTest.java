@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Damages rows that the apply rules wrote, and compares the salvaged store with the original. */
+@Tag("slow")
 final class StoreSalvageTest {
   private static final LeaseKey MOVING = StoreSamples.prefix("3fff:0:100::/56");
   private static final LeaseKey ENDED = StoreSamples.address("2001:db8::1");
@@ -135,7 +136,6 @@ final class StoreSalvageTest {
   }
 
   @Test
-  @Tag("slow")
   void moreBindingsThanOneBatch_areAllIndexed() {
     damage(
         ColumnFamily.BINDING,

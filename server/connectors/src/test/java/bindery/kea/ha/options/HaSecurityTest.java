@@ -28,10 +28,12 @@ import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests TLS and basic authentication between Kea and the HA connector, over real connections. */
+@Tag("slow")
 final class HaSecurityTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Optional<Path> NONE = Optional.empty();

@@ -20,12 +20,14 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which links a link change scans, which wait, and that every scan finishes. */
+@Tag("slow")
 final class RehomingScopeRulesTest {
   private static final int CLIENTS = 20;
 
