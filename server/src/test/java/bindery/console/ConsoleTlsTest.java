@@ -27,10 +27,12 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests who may see lease data in a cluster with TLS, with real handshakes on one port. */
+@Tag("slow")
 final class ConsoleTlsTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

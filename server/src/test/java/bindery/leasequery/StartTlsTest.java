@@ -35,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests upgrading a plain connection with STARTTLS (RFC 7653 8.2, 9.1), and TLS behind a proxy,
  * using JDK sockets.
  */
+@Tag("slow")
 final class StartTlsTest {
   private static final int START_TLS = 23;
   private static final int TLS_REPLY = 7;

@@ -25,6 +25,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Checks the alert rules and the dashboard against the metrics of a node, its Kea feeder and a
  * backup.
  */
+@Tag("slow")
 final class MonitoringFilesTest {
   private static final Path ALERTS = Checkout.file("deploy", "etc", "prometheus", "alerts.yaml");
   private static final Path DASHBOARD = Checkout.file("deploy", "etc", "grafana", "bindery.json");

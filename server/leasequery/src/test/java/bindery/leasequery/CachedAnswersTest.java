@@ -24,10 +24,12 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that event loops answer small queries from memory, and never wait for the disk. */
+@Tag("slow")
 final class CachedAnswersTest {
   private static final String ANY = "00000000000000000000000000000000";
   private static final int CLIENTS = 40;

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * every query type, under random changes, slow reads, disconnects and restarts. {@code
  * -Dmirror.seeds=N} runs more seeds.
  */
+@Tag("slow")
 final class MirrorPropertyTest {
   private static final Duid REQUESTOR = Duid.parse("0003000102005e10000a");
   private static final int ROUNDS = 25;

@@ -4,12 +4,14 @@ import bindery.kea.lease.RelayVariables;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests a pair in which only the first server and its feeder have binding variables. */
+@Tag("slow")
 final class HaBindingVariablesTest extends SimulatedPairTestBase {
   HaBindingVariablesTest(@TempDir Path directory) {
     super(directory);

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests updates that arrive out of order or get lost, and that others cause no lookup. */
+@Tag("slow")
 final class HaReorderTest extends SimulatedPairTestBase {
 
   HaReorderTest(@TempDir Path directory) {

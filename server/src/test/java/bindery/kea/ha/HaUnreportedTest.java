@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what ends {@code unreported} at the feeder of a standby, which never gets an update. */
+@Tag("slow")
 final class HaUnreportedTest extends SimulatedPairTestBase {
   private static final int HOUR = 3_600;
 

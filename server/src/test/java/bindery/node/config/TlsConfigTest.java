@@ -30,10 +30,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the {@code tls} section of a node's configuration and its effect on a running node. */
+@Tag("slow")
 final class TlsConfigTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

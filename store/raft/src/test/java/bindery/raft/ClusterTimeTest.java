@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests how cluster time follows the members' clocks. */
+@Tag("slow")
 class ClusterTimeTest {
   private static final ByteString FORWARDING_CLIENT = ProposalSender.newClientId();
   private static final long HOUR = Duration.ofHours(1).toMillis();
@@ -44,7 +45,6 @@ class ClusterTimeTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, -1})
-  @Tag("slow")
   void clusterTime_oneClockAnHourOff_staysWithTheOthers(long hours, @TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3)) {
@@ -110,7 +110,6 @@ class ClusterTimeTest {
   }
 
   @Test
-  @Tag("slow")
   void clusterTime_clocksStepBackAndLeaderChanges_neverDecreases(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {

@@ -13,10 +13,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a new cluster applies every command at the level of this version. */
+@Tag("slow")
 final class NewClusterTest {
   // One proposal waits at the later leader, and the other is forwarded to it.
   @Test

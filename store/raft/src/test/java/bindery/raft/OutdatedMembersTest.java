@@ -14,10 +14,12 @@ import bindery.raft.storage.DirectoryMarker;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests nodes whose options do not match the members that their cluster has stored. */
+@Tag("slow")
 final class OutdatedMembersTest {
   @Test
   void nodeThatOnlyWaitsToJoin_stopsNoNewCluster(@TempDir Path directory) throws Exception {

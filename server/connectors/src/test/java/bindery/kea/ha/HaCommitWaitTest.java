@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests when the HA connector responds before the commit, and what it does afterwards. */
+@Tag("slow")
 final class HaCommitWaitTest {
   private static final String COMMIT_WAITS = "bindery_kea_commit_waits";
 
@@ -114,7 +115,6 @@ final class HaCommitWaitTest {
   }
 
   @Test
-  @Tag("slow")
   void windowOverflow_isRepairedWhileUpdatesContinue() throws IOException {
     connect(CommitWait.NEVER);
     AtomicInteger granted = new AtomicInteger();

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the HA connector with a Kea pair that goes through partitions, failures and restarts. */
+@Tag("slow")
 class HaPairTest extends HaPairTestBase {
   // Each server keeps reporting its count of unsent updates.
   @Test
@@ -39,7 +40,6 @@ class HaPairTest extends HaPairTestBase {
   }
 
   @Test
-  @Tag("slow")
   void server_returningErrors_blocksRemovalUntilRead() throws Exception {
     first.addLease(1);
     second.addLease(2);
@@ -97,7 +97,6 @@ class HaPairTest extends HaPairTestBase {
 
   // As with "send-lease-updates": false and a shared database.
   @Test
-  @Tag("slow")
   void leases_grantedWithoutUpdates_areFlaggedAsUnreported() throws Exception {
     connect(Duration.ofSeconds(1));
     fixture.awaitNoGap();
@@ -131,7 +130,6 @@ class HaPairTest extends HaPairTestBase {
   }
 
   @Test
-  @Tag("slow")
   void partner_notConfiguredAfterPartition_makesResyncIncomplete() throws Exception {
     fixture.connectAndReconcile(List.of(first.uri()));
     first.setUnsentUpdates(1);
@@ -143,7 +141,6 @@ class HaPairTest extends HaPairTestBase {
 
   // Leases granted during a partition may exist nowhere else, even long afterwards.
   @Test
-  @Tag("slow")
   void server_stoppedAfterServingAlone_makesResyncIncomplete() throws Exception {
     first.setUnsentUpdates(1);
     first.addLease(1);

@@ -38,10 +38,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests syncing links from a Kea configuration, with a fake clock. */
+@Tag("slow")
 final class KeaLinkSyncTest {
   private final Path file;
   private final FakeCluster cluster = new FakeCluster();

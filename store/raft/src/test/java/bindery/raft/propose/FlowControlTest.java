@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Blocks the apply threads of real replicas, and checks what the leader still admits. */
+@Tag("slow")
 final class FlowControlTest {
   private static final int ENTRY_BYTES = 100 << 10;
   private static final int ENTRIES = 40;
@@ -133,7 +134,6 @@ final class FlowControlTest {
   }
 
   @Test
-  @Tag("slow")
   void oneFollowerDoesNotApply_feedContinuesAndThatNodeReportsItsLag() throws Exception {
     cluster.withShortTimeouts().startAll();
     Replica stuck = followers().get(0);
@@ -160,7 +160,6 @@ final class FlowControlTest {
   }
 
   @Test
-  @Tag("slow")
   void proposalWaitsTooLong_failsAsOverloadedAndIsNeverAppended() throws Exception {
     cluster.withShortTimeouts().startAll();
     blockFollowers();

@@ -16,12 +16,14 @@ import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /**
  * Tests that the same log gives the same results and content across flushes, restarts, checkpoint
  * installs and rollbacks.
  */
+@Tag("slow")
 final class ApplyReplayTest {
   /** The disruption before an entry. */
   enum Event {

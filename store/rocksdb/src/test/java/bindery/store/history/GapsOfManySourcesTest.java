@@ -18,12 +18,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that each source has its own gaps from level 12 on, and keeps those of level 11. */
+@Tag("slow")
 final class GapsOfManySourcesTest extends TimelineTestBase {
   GapsOfManySourcesTest(@TempDir Path directory) {
     super(directory);

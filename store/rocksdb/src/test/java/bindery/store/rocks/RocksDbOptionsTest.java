@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.Cache;
 
 /** Tests the options that a large or long-running store depends on. */
+@Tag("slow")
 final class RocksDbOptionsTest {
   // A file's filter is one block of up to 8 MiB, kept in the high-priority half of a shard.
   @ParameterizedTest
