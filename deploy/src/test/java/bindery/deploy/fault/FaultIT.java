@@ -7,8 +7,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * Injects a short, fixed sequence of faults in {@code deploy/verify}. An ordinary build and {@code
- * deploy/test} do not run it. {@code deploy/fault} runs longer sequences.
+ * Injects a short, fixed sequence of faults in {@code deploy/verify --all}. {@code deploy/fault}
+ * runs longer sequences.
  */
 @Isolated("its load needs the whole machine")
 final class FaultIT {

@@ -15,7 +15,7 @@ final class ReleasedRulesTest {
   private static final int NEW_CLUSTERS = 184;
   private static final int UPGRADED_CLUSTERS = 150;
 
-  /** The number of logs of each recording that {@code deploy/test} replays. */
+  /** The number of logs of each recording that the first of its two tests replays. */
   private static final int FIRST_LOGS = 48;
 
   private final Path store;
