@@ -48,6 +48,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests certificate authentication between three real replicas. */
 final class MemberTlsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  // Handshakes can take a second on a busy machine, and an election would end a member change.
+  private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(2_500);
 
   @TempDir private Path directory = Path.of("");
 
@@ -112,7 +114,7 @@ final class MemberTlsTest {
             new ReplicaOptions(
                 new ReplicaOptions.MemberIdentity(
                     "edge", name, directory.resolve(name), self.address(), known, joins),
-                new ReplicaOptions.Timing(Duration.ofMillis(500), Duration.ofSeconds(30)),
+                new ReplicaOptions.Timing(ELECTION_TIMEOUT, Duration.ofSeconds(30)),
                 new ReplicaOptions.Snapshots(64L << 20, Duration.ofMinutes(5), 100),
                 0,
                 new StoreOptions(8L << 20, 1L << 20),

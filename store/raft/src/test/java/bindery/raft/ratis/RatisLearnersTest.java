@@ -155,7 +155,10 @@ class RatisLearnersTest {
   @Tag("slow")
   void leader_losesItsMajorityDuringAnAddition_stepsDownBeforeTheAdditionTimesOut(
       @TempDir Path directory) throws Exception {
-    try (TestCluster cluster = new TestCluster(directory, 2).startAll()) {
+    try (TestCluster cluster = new TestCluster(directory, 2)) {
+      cluster
+          .with(options -> TestCluster.withElectionTimeout(Duration.ofSeconds(2), options))
+          .startAll();
       RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
       String follower = cluster.follower();
       List<Member> before = leader.members();
