@@ -79,7 +79,7 @@ final class ReleasedDataTest {
   private static final int FIRST_LEVEL_WITH_TIMELINE = 6;
   private static final int DIFFERENCES_SHOWN = 5;
 
-  // Parsing a reference takes a large part of a test, and several tests need each.
+  // Several tests compare with each reference, which is parsed only once.
   private static final Map<Path, NodeContent> REFERENCES = new HashMap<>();
 
   @TempDir private Path directory = Path.of("");

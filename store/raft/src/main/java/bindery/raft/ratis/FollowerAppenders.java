@@ -61,7 +61,7 @@ public final class FollowerAppenders {
     suspendedUntilNanos = System.nanoTime() + duration.toNanos();
   }
 
-  /** Ends the addition of a member if it or the majority has fallen silent. Call it regularly. */
+  /** Runs {@link RatisLearners#checkIfJoining} for each follower. Call it regularly. */
   public void checkJoiningMembers() {
     running.forEach(FollowerAppender::checkIfJoining);
   }
