@@ -24,14 +24,9 @@
 # No default; an example:
 #members: { n1: "10.0.0.1:5471", n2: "10.0.0.2:5471", n3: "10.0.0.3:5471" }
 
-# Has no effect, and is accepted for older files. A node with an empty data directory always waits,
-# unless bindery node --init has prepared it for a new cluster.
-#join: false
-
-# Allows api, raft and kea-ha to listen on non-loopback addresses without TLS, and kea-ha also
-# without a certificate or password from Kea. Admits every user of this host. Anyone who can reach
-# these ports can change the cluster's data, so use it only on a closed network. With the tls
-# section, api and raft do not need it.
+# Allows api and raft to listen on non-loopback addresses without TLS. Admits every user of this
+# host. Anyone who can reach these ports can change the cluster's data, so use it only on a closed
+# network. With the tls section, api and raft do not need it.
 #insecure: false
 
 tls:
@@ -250,89 +245,6 @@ feed:
   # 2,000 leases can lose half, and one with up to 20 can lose all but one. An import can remove
   # that one too. Used only at cluster bootstrap; change it later with `bindery settings set`.
   #sweep-limit: 10%
-
-kea-ha:
-  # Address on which this node receives lease updates as a Kea HA backup server, like bindery feed
-  # kea-ha. Not for production: while the node is frozen or unreachable, Kea queues its updates in
-  # memory without limit. Disabled if unset.
-  # No default; an example:
-  #listen: "127.0.0.1:8765"
-
-  # URL of Kea's HA listener: the url of the server's own entry under peers in its configuration.
-  # For an HA pair, give the URLs of both servers. Required with kea-ha.listen.
-  # No default; an example:
-  #urls: [ "http://127.0.0.1:8005/" ]
-
-  # Source name for the leases of this Kea server or HA pair. The node's name is used as the feeder
-  # name.
-  #source: kea
-
-  # Kea configuration file to check and to import links from, at startup and after changes. If not
-  # set, config-get is used.
-  # No default; an example:
-  #config: /etc/kea/kea-dhcp6.conf
-
-  # Kea's control socket, for its configuration and grant count. Default: the socket that
-  # kea-ha.config names, if it can be opened. Without both options, config-get is sent to the URL in
-  # kea-ha.urls, where Kea may refuse it.
-  # No default; an example:
-  #control-socket: /run/kea/kea6-ctrl-socket
-
-  # Checks of Kea that may fail without a warning, such as store-extended-info.
-  # No default; an example:
-  #accept: [ store-extended-info ]
-
-  # When the response to Kea waits until the cluster has committed the lease update: always, never,
-  # or auto. Auto waits if Kea's configuration has wait-backup-ack or cannot be read. Waiting limits
-  # the update rate.
-  #wait-for-commit: auto
-
-  # Maximum time that a response to Kea waits for the commit (see kea-ha.wait-for-commit). Kea then
-  # gets success anyway, and reconciliation repairs any missed update.
-  #ack-within: 2s
-
-  # Time from the end of one reconciliation to the start of the next. A reconciliation reads all
-  # leases from Kea, which finds expired leases and changes made by an administrator.
-  #reconcile-every: 1h
-
-  # Number of leases to request from Kea at a time during reconciliation. Kea serves no clients
-  # while it reads a page.
-  #page: 1000
-
-  # User name that Kea must send for HTTP basic authentication: the basic-auth-user of this peer in
-  # Kea's configuration.
-  # No default; an example:
-  #user: kea1
-
-  # File with the password that Kea must send for HTTP basic authentication.
-  # No default; an example:
-  #password-file: /etc/bindery/kea1.password
-
-  # User name for HTTP basic authentication to Kea.
-  # No default; an example:
-  #kea-user: bindery
-
-  # File with the password for HTTP basic authentication to Kea.
-  # No default; an example:
-  #kea-password-file: /etc/bindery/bindery.password
-
-  # Certificate (PEM) that enables HTTPS on the listener for Kea. It is also sent as the client
-  # certificate if Kea requests one.
-  # No default; an example:
-  #certificate: /etc/bindery/kea-ha.crt
-
-  # Private key of the certificate for connections with Kea (PEM, PKCS #8, unencrypted).
-  # No default; an example:
-  #key: /etc/bindery/kea-ha.key
-
-  # CA certificate (PEM). The listener for Kea then requires client certificates from it.
-  # No default; an example:
-  #client-authority: /etc/bindery/kea-ca.crt
-
-  # CA certificate (PEM) for verifying Kea's certificate, which must match the https URL's host,
-  # although Kea itself does not check host names.
-  # No default; an example:
-  #kea-authority: /etc/bindery/kea-ca.crt
 
 store:
   # Size of the RocksDB cache for data blocks, filters and indexes. Updates become many times slower

@@ -15,7 +15,7 @@
     <dependency><groupId>bindery</groupId><artifactId>bindery-leasequery</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-feed</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-operations</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-api-client</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>com.fasterxml.jackson.dataformat</groupId><artifactId>jackson-dataformat-yaml</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>jul-to-slf4j</artifactId></dependency>

@@ -395,7 +395,7 @@ groups:
         annotations:
           summary: "the Java heap of {{ $labels.instance }} is almost full"
           runbook: docs/monitor.md#binderyheapfull
-  # For bindery feed kea-ha with --http, scraped as the job "bindery-kea", and for a feeder inside a node.
+  # For bindery feed kea-ha with --http, scraped as the job "bindery-kea".
   - name: bindery-kea
     rules:
       # Prometheus cannot scrape a `kea-ha` feeder.

@@ -102,7 +102,7 @@ final class ArchitectureTest {
           // server/node
           uses(
               "node",
-              "model base wire store raft metric tls http logging apiclient query leasequery grpc feed watch lookup console admin"),
+              "model base wire store raft metric tls http logging query leasequery grpc feed watch lookup console admin"),
           // server/cli
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(

@@ -69,8 +69,7 @@ final class SourceConventionsTest {
     }
     declared.removeAll(used);
 
-    // Older files have the option join.
-    assertThat(declared).as("the options without an effect").containsExactly("NodeSettings.JOIN");
+    assertThat(declared).as("the options without an effect").isEmpty();
   }
 
   @Test

@@ -123,12 +123,10 @@ final class ClientProxyTest {
   }
 
   @Test
-  void call_toLocalNode_alwaysBypassesProxy() throws IOException {
+  void call_toLoopbackWithoutProxyExceptions_namesTheProxy() throws IOException {
     System.setProperty(NON_PROXY_HOSTS_PROPERTY, "");
     HostPort local = new HostPort("127.0.0.1", FreePorts.next());
 
-    assertThat(status(ServerList.forLocalNode(local, null)).getMessage()).doesNotContain("proxy");
-    assertThat(proxyRequests).isEmpty();
     assertThat(status(new ServerList(List.of(local))).getMessage())
         .contains("configured to use the proxy");
   }

@@ -7,7 +7,6 @@ import bindery.Checkout;
 import bindery.FreePorts;
 import bindery.apiclient.ServerList;
 import bindery.cli.cert.TestCertificates;
-import bindery.cli.node.KeaHaPlugin;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.UnreachableException;
@@ -19,6 +18,7 @@ import bindery.kea.KeaTailerFactory;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaCsvRows;
 import bindery.kea.ha.FakeKeaHaServer;
+import bindery.kea.ha.RunningHaFeeder;
 import bindery.model.Duid;
 import bindery.model.HostPort;
 import bindery.node.Node;
@@ -49,7 +49,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 
-/** Makes the periodic tasks of a real node, its Kea connector and a lease file feeder throw. */
+/** Makes the periodic tasks of a real node and of both Kea feeders throw. */
 final class BackgroundTasksTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
@@ -122,7 +122,11 @@ final class BackgroundTasksTest {
     kea.configure("{ \"subnet6\": [ { \"id\": 5, \"subnet\": \"2001:db8:5::/64\" } ] }");
     kea.addLease(7);
     ConfigSource source = configuration();
-    try (Node node = Node.start(source, source.load())) {
+    try (Node node = Node.start(source, source.load());
+        FakeCluster cluster = new FakeCluster();
+        ServerList servers = new ServerList(List.of(cluster.address()));
+        RunningHaFeeder feeder =
+            new RunningHaFeeder(directory.resolve("kea-ha"), kea.uri(), servers)) {
       await().atMost(TIMEOUT).until(() -> linesWith("event=kea_reconciled") > 0);
       await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(this::subscribe);
 
@@ -136,7 +140,7 @@ final class BackgroundTasksTest {
       assertThat(all).filteredOn(name -> linesWith("task=" + name + " ") == 0).isEmpty();
       assertThat(node.exitCode()).isZero();
       long reconciliations = linesWith("event=kea_reconciled");
-      node.reload();
+      feeder.reload();
       await().atMost(TIMEOUT).until(() -> linesWith("event=kea_reconciled") > reconciliations);
     }
   }
@@ -218,7 +222,7 @@ final class BackgroundTasksTest {
   private ConfigSource configuration() throws Exception {
     TlsFiles tls = new TestCertificates(directory.resolve("ca"), "bindery").node("n1", "127.0.0.1");
     Map<String, String> flags = new HashMap<>();
-    for (String listener : List.of("raft.", "api.", "http.", "kea-ha.", "leasequery.tls-")) {
+    for (String listener : List.of("raft.", "api.", "http.", "leasequery.tls-")) {
       flags.put(listener + "listen", FreePorts.nextAddress());
     }
     flags.put("leasequery.listen", leasequery);
@@ -226,13 +230,11 @@ final class BackgroundTasksTest {
     flags.put("data", directory.resolve("data").toString());
     BootstrapPermit.write(directory.resolve("data"));
     flags.put("raft.election-timeout", "300ms");
-    flags.put("kea-ha.source", "kea1");
-    flags.put("kea-ha.urls", kea.uri().toString());
     Path file =
         Files.writeString(
             directory.resolve("bindery.yaml"),
             "tls: { ca: %s, cert: %s, key: %s }\n"
                 .formatted(tls.ca(), tls.certificate(), tls.key()));
-    return new ConfigSource(flags, Map.of(), file, KeaHaPlugin.INSTANCE);
+    return new ConfigSource(flags, Map.of(), file);
   }
 }

@@ -3,13 +3,15 @@ package bindery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.FreePorts;
-import bindery.cli.node.KeaHaPlugin;
+import bindery.apiclient.ServerList;
 import bindery.kea.ha.FakeKeaHaServer;
+import bindery.kea.ha.RunningHaFeeder;
+import bindery.model.HostPort;
 import bindery.released.Released;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -51,17 +53,18 @@ final class MetricsKeptTest {
     Set<String> expected = signatures(Files.readString(released.file("metrics.txt")));
     assertThat(expected).hasSizeGreaterThan(100);
     released.unpack("data.tar.gz", directory);
-    String listen = FreePorts.nextAddress();
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
-        SingleNodeCluster node =
-            SingleNodeCluster.start(
-                directory,
-                Map.of("kea-ha.listen", listen, "kea-ha.urls", kea.uri().toString()),
-                KeaHaPlugin.INSTANCE)) {
+        SingleNodeCluster node = SingleNodeCluster.start(directory, Map.of());
+        ServerList servers = new ServerList(List.of(HostPort.parse(node.apiAddress())));
+        RunningHaFeeder feeder =
+            new RunningHaFeeder(directory.resolve("kea-ha"), kea.uri(), servers)) {
       System.gc(); // jvm_memory_pool_allocated_bytes_total appears only after a collection
       await()
           .pollInterval(Duration.ofMillis(100)) // each poll renders and parses all metrics
-          .untilAsserted(() -> assertThat(signatures(node.get("/metrics"))).containsAll(expected));
+          .untilAsserted(
+              () ->
+                  assertThat(signatures(node.get("/metrics") + feeder.metricsPage()))
+                      .containsAll(expected));
     }
   }
 

@@ -4,11 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.Checkout;
-import bindery.FreePorts;
+import bindery.apiclient.ServerList;
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
-import bindery.cli.node.KeaHaPlugin;
+import bindery.kea.FakeCluster;
 import bindery.kea.ha.FakeKeaHaServer;
+import bindery.kea.ha.RunningHaFeeder;
 import bindery.tls.TlsFiles;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -20,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -61,19 +61,8 @@ final class MonitoringFilesTest {
   @BeforeAll
   static void scrape(@TempDir Path directory) throws Exception {
     TestCertificates edge = new TestCertificates(directory.resolve("edge"), "bindery");
-    String listen = FreePorts.nextAddress();
     TlsFiles tls = edge.node("n1", "127.0.0.1");
-    try (FakeKeaHaServer kea = new FakeKeaHaServer();
-        SingleNodeCluster node =
-            SingleNodeCluster.start(
-                directory,
-                Map.of(
-                    "tls.ca", tls.ca().toString(),
-                    "tls.cert", tls.certificate().toString(),
-                    "tls.key", tls.key().toString(),
-                    "kea-ha.listen", listen,
-                    "kea-ha.urls", kea.uri().toString()),
-                KeaHaPlugin.INSTANCE)) {
+    try (SingleNodeCluster node = SingleNodeCluster.start(directory, tls)) {
       node.registerSource("kea");
       // The metric of problems has a series only while there is one.
       Files.writeString(tls.certificate(), "not a certificate");
@@ -81,6 +70,13 @@ final class MonitoringFilesTest {
           await()
               .atMost(Duration.ofMinutes(1))
               .until(() -> node.get("/metrics"), text -> text.contains("bindery_problem{"));
+    }
+    try (FakeKeaHaServer kea = new FakeKeaHaServer();
+        FakeCluster cluster = new FakeCluster();
+        ServerList servers = new ServerList(List.of(cluster.address()));
+        RunningHaFeeder feeder =
+            new RunningHaFeeder(directory.resolve("kea-ha"), kea.uri(), servers)) {
+      metrics += await().until(feeder::metricsPage, text -> text.contains("bindery_kea_up 1"));
     }
     // A failed backup writes the same metrics as a successful one.
     Path backup = directory.resolve("backup.prom");

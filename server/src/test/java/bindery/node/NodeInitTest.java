@@ -145,10 +145,9 @@ final class NodeInitTest {
     assertThat(Files.getAttribute(data("n1").resolve("init"), "unix:uid")).isEqualTo(10_547);
   }
 
-  // Every file has join: true, as the guide of version 1.0.0 asks.
   private void configure(String node, String... members) throws IOException {
     StringBuilder text = new StringBuilder();
-    text.append("node: %s\njoin: true\ndata: %s\nmembers:\n".formatted(node, data(node)));
+    text.append("node: %s\ndata: %s\nmembers:\n".formatted(node, data(node)));
     for (String member : members) {
       text.append("  %s: \"%s\"\n".formatted(member, address(member, "raft")));
     }

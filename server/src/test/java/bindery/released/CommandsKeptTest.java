@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,9 @@ import picocli.CommandLine.Model.PositionalParamSpec;
  * versions.
  */
 final class CommandsKeptTest {
+  // The changelog has the step for each of these options.
+  private static final Pattern REMOVED = Pattern.compile("^bindery node --(join|kea-ha-[a-z-]+) ");
+
   enum Before {
     TABLE,
     JSON
@@ -48,7 +52,7 @@ final class CommandsKeptTest {
     assertThat(recorded).hasSizeGreaterThan(1_000);
     assertThat(removed(recorded, CommandFacts.ofThisProgram()))
         .as("supported by %s", released)
-        .isEmpty();
+        .allMatch(REMOVED.asPredicate());
   }
 
   @ParameterizedTest

@@ -75,7 +75,7 @@ final class SupervisedNode {
   void configure(List<SupervisedNode> members, boolean isJoining) throws IOException {
     Files.createDirectories(home);
     setClock(Duration.ZERO);
-    node.set("join", isJoining).setMembers(members.stream().map(SupervisedNode::node).toList());
+    node.setJoining(isJoining).setMembers(members.stream().map(SupervisedNode::node).toList());
   }
 
   Node node() {

@@ -76,7 +76,6 @@ public final class ServerList implements AutoCloseable {
 
   private final List<HostPort> addresses;
   private final @Nullable ApiSecurity security;
-  private final boolean isLocalNode;
   private final Diagnoser diagnoser;
   private final Duration lookupTimeout;
   private final List<NameResolverExecutor> lookups; // one for each address
@@ -120,35 +119,16 @@ public final class ServerList implements AutoCloseable {
       @Nullable ApiSecurity security,
       Diagnoser diagnoser,
       Duration timeout) {
-    this(addresses, security, diagnoser, timeout, false);
-  }
-
-  private ServerList(
-      List<HostPort> addresses,
-      @Nullable ApiSecurity security,
-      Diagnoser diagnoser,
-      Duration timeout,
-      boolean isLocalNode) {
     if (addresses.isEmpty()) {
       throw new IllegalArgumentException("no server given (expected at least one HOST:PORT)");
     }
     this.addresses = List.copyOf(addresses);
     this.security = security;
     this.diagnoser = diagnoser;
-    this.isLocalNode = isLocalNode;
     lookupTimeout = min(timeout, DnsLookup.TIMEOUT);
     lookups = addresses.stream().map(unused -> new NameResolverExecutor()).toList();
     tls = security == null ? null : new ClientTls(security);
     channels = new ManagedChannel[addresses.size()];
-  }
-
-  /**
-   * Creates a list of only this process's own node, bypassing any proxy.
-   *
-   * @param security null for no TLS
-   */
-  public static ServerList forLocalNode(HostPort api, @Nullable ApiSecurity security) {
-    return new ServerList(List.of(api), security, Diagnoser.NONE, DnsLookup.TIMEOUT, true);
   }
 
   /** Creates a list of one server whose channel the caller supplies, such as a simulated one. */
@@ -248,9 +228,6 @@ public final class ServerList implements AutoCloseable {
               // A feeder must leave a frozen node before its source counts as disconnected.
               .keepAliveTime(10, TimeUnit.SECONDS)
               .keepAliveTimeout(5, TimeUnit.SECONDS);
-      if (isLocalNode) {
-        builder.proxyDetector(target -> null);
-      }
       channel = (tls == null ? builder.usePlaintext() : builder.sslContext(tls.context())).build();
       channels[index] = channel;
     }
@@ -493,9 +470,7 @@ public final class ServerList implements AutoCloseable {
   }
 
   private String connectionHints(Server server) {
-    return isLocalNode
-        ? ""
-        : ProxyHint.of(server.address()) + diagnoser.unreachableHint(server.address());
+    return ProxyHint.of(server.address()) + diagnoser.unreachableHint(server.address());
   }
 
   // Prefers the underlying network error to gRPC's description.

@@ -27,8 +27,6 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.Proxy;
-import java.net.ProxySelector;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketAddress;
@@ -196,44 +194,6 @@ final class ServerListTest {
       }
     }
     throw new IOException("this machine queues any number of connections");
-  }
-
-  @Test
-  void forLocalNode_proxyConfigured_bypassesIt() throws Exception {
-    ProxySelector before = ProxySelector.getDefault();
-    try (ServerSocket proxy = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        ServerList local =
-            ServerList.forLocalNode(new HostPort("127.0.0.1", node.getPort()), null)) {
-      ProxySelector.setDefault(new SinglePortProxySelector(before, node.getPort(), proxy));
-      assertThat(status(local)).isNotNull();
-    } finally {
-      ProxySelector.setDefault(before);
-    }
-  }
-
-  /** Routes one port through a proxy and delegates all others. */
-  private static final class SinglePortProxySelector extends ProxySelector {
-    private final ProxySelector delegate;
-    private final int port;
-    private final ServerSocket proxy;
-
-    SinglePortProxySelector(ProxySelector delegate, int port, ServerSocket proxy) {
-      this.delegate = delegate;
-      this.port = port;
-      this.proxy = proxy;
-    }
-
-    @Override
-    public List<Proxy> select(URI uri) {
-      return uri.getPort() == port
-          ? List.of(new Proxy(Proxy.Type.HTTP, proxy.getLocalSocketAddress()))
-          : delegate.select(uri);
-    }
-
-    @Override
-    public void connectFailed(URI uri, SocketAddress address, IOException failure) {
-      delegate.connectFailed(uri, address, failure);
-    }
   }
 
   /** Resolves one host name and delegates all others. */

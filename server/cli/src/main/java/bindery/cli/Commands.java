@@ -32,7 +32,6 @@ import bindery.cli.feed.FeedKeaHaCommand;
 import bindery.cli.hosts.HostsCommand;
 import bindery.cli.lookup.LookupCommands;
 import bindery.cli.node.DevCommand;
-import bindery.cli.node.KeaHaPlugin;
 import bindery.cli.node.NodeCommand;
 import bindery.cli.node.RecoverCommand;
 import bindery.cli.node.SkipEntryCommand;
@@ -109,7 +108,7 @@ public final class Commands {
   }
 
   private static Set<String> nodeVariables() {
-    return NodeSettings.environmentVariables(KeaHaPlugin.INSTANCE);
+    return NodeSettings.environmentVariables();
   }
 
   private static CommandLine buildTree(
@@ -122,7 +121,7 @@ public final class Commands {
                 .addSubcommand(new FeedDhcpdCommand(invocation))
                 .addSubcommand(new FeedJsonCommand(invocation))
                 .addSubcommand(new FeedKeaCsvCommand(invocation))
-                .addSubcommand(FeedKeaHaCommand.create(invocation)));
+                .addSubcommand(new FeedKeaHaCommand(invocation)));
     commands.add(
         "link",
         () ->

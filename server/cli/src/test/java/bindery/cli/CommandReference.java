@@ -3,7 +3,6 @@ package bindery.cli;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toSet;
 
-import bindery.cli.node.KeaHaPlugin;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.Setting;
 import java.util.ArrayList;
@@ -31,7 +30,7 @@ final class CommandReference {
   private static final String NODE = "node";
   private static final String BENCH = "bench";
   private static final Set<String> SETTING_FLAGS =
-      NodeSettings.all(KeaHaPlugin.INSTANCE).stream().map(Setting::flag).collect(toSet());
+      NodeSettings.all().stream().map(Setting::flag).collect(toSet());
 
   private final CommandLine root;
 

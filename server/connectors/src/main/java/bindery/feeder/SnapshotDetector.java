@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
  * <p>A running feeder keeps three numbers in a file: its last session, the host's time, and the
  * time that it may have confirmed, as in {@code 4711 1800000005 1800000000}. The disk has gone back
  * if the cluster has confirmations from well after both times, and its last session was of a feeder
- * with this file. A feeder on another host, or of version 1.0.0, also confirms history without
- * writing the file, so its sessions are no evidence.
+ * with this file. A feeder on another host also confirms history without writing the file, so its
+ * sessions are no evidence.
  *
  * <p>The times advance also while the cluster is down, because the feeder confirms the whole outage
  * at once when it ends. They are seconds since 1970. Thread-safe.

@@ -2,7 +2,6 @@ package bindery.node;
 
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
-import bindery.apiclient.ApiSecurity;
 import bindery.base.BackgroundRunner;
 import bindery.grpc.ApiTls;
 import bindery.leasequery.tcp.LeasequeryTlsOptions;
@@ -91,7 +90,7 @@ final class NodeTls implements AutoCloseable {
     isMember = membership;
   }
 
-  // The node's own certificate is always accepted, even before it is a member: its Kea endpoint and
+  // The node's own certificate is always accepted, even before it is a member: the
   // commands on its host use it.
   CertificateAuthenticator authenticator() {
     return new CertificateAuthenticator(
@@ -100,11 +99,6 @@ final class NodeTls implements AutoCloseable {
 
   ApiTls apiServerTls() {
     return new ApiTls(authenticator());
-  }
-
-  /** Returns client settings for this node's own API, verified by node name, not by address. */
-  ApiSecurity apiClientSecurity() {
-    return ApiSecurity.verifyingNames(live, TlsConfig.requireNodeName(cluster, node));
   }
 
   LeasequeryTlsOptions leasequeryTls(InetSocketAddress listen) {

@@ -10,7 +10,6 @@ import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.model.HostPort;
 import bindery.node.config.ConfigSource;
-import bindery.node.config.FeederPlugin;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
@@ -60,12 +59,6 @@ final class SingleNodeCluster implements AutoCloseable {
 
   /** Starts a node with additional options. */
   static SingleNodeCluster start(Path directory, Map<String, String> options) throws Exception {
-    return start(directory, options, FeederPlugin.NONE);
-  }
-
-  /** Starts a node whose options may include those of an embedded feeder. */
-  static SingleNodeCluster start(Path directory, Map<String, String> options, FeederPlugin plugin)
-      throws Exception {
     Map<String, String> flags = new HashMap<>(options);
     for (String listener : List.of("raft", "api", "http", "leasequery")) {
       flags.putIfAbsent(listener + ".listen", FreePorts.nextAddress());
@@ -75,7 +68,7 @@ final class SingleNodeCluster implements AutoCloseable {
       BootstrapPermit.write(directory.resolve("data"));
     }
     flags.put("raft.election-timeout", "300ms");
-    ConfigSource source = new ConfigSource(flags, Map.of(), null, plugin);
+    ConfigSource source = new ConfigSource(flags, Map.of(), null);
     NodeConfig config = source.load();
     SingleNodeCluster cluster = new SingleNodeCluster(config, Node.start(source, config));
     await().atMost(TIMEOUT).until(() -> cluster.response("/readyz").statusCode() == 200);

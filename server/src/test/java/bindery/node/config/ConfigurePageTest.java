@@ -3,7 +3,6 @@ package bindery.node.config;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.Checkout;
-import bindery.cli.node.KeaHaPlugin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,28 +16,6 @@ import org.junit.jupiter.api.Test;
 final class ConfigurePageTest {
   private static final Path PAGE = Checkout.file("docs", "reference", "configure.md");
   private static final String BEGIN = "| option | value | default | description |\n";
-
-  private static final String KEA_BEGIN = "| option | value | flag |\n";
-
-  /** Returns whether the option shares its description with a flag of {@code feed kea-ha}. */
-  private static boolean isFeederFlag(Setting<?> setting) {
-    return setting.key().matches("kea-ha\\.(?!listen$|source$|urls$).*");
-  }
-
-  private static String feederTable() {
-    StringBuilder table = new StringBuilder(KEA_BEGIN).append("|---|---|---|\n");
-    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
-      if (isFeederFlag(setting)) {
-        String flag =
-            setting
-                .key()
-                .replace("kea-ha.", "")
-                .replaceFirst("^(config|certificate|key)$", "kea-$1");
-        table.append("| `%s` | %s | `--%s` |\n".formatted(setting.key(), syntax(setting), flag));
-      }
-    }
-    return table.toString();
-  }
 
   private static String replaceTable(String page, String header, String table) {
     int begin = page.indexOf(header);
@@ -67,10 +44,7 @@ final class ConfigurePageTest {
 
   private static String table() {
     StringBuilder table = new StringBuilder(BEGIN).append("|---|---|---|---|\n");
-    for (Setting<?> setting : NodeSettings.all(KeaHaPlugin.INSTANCE)) {
-      if (isFeederFlag(setting)) {
-        continue;
-      }
+    for (Setting<?> setting : NodeSettings.all()) {
       String defaultCell =
           setting.defaultText() == null ? "none" : "`" + setting.defaultText() + "`";
       table.append(
@@ -84,7 +58,7 @@ final class ConfigurePageTest {
   @Test
   void page_table_matchesTheDeclaredOptions() throws IOException {
     String page = Files.readString(PAGE);
-    String expected = replaceTable(replaceTable(page, BEGIN, table()), KEA_BEGIN, feederTable());
+    String expected = replaceTable(page, BEGIN, table());
     if (Boolean.getBoolean("pages.write")) {
       Files.writeString(PAGE, expected);
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import bindery.Checkout;
-import bindery.cli.node.KeaHaPlugin;
 import bindery.leasequery.active.ActiveQueryOptions;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.node.ComponentOptions;
@@ -31,7 +30,7 @@ final class NodeConfigTest {
   private static NodeConfig load(
       Map<String, String> flags, Map<String, String> environment, @Nullable Path file)
       throws ConfigException {
-    return NodeConfig.load(flags, environment, file, KeaHaPlugin.INSTANCE);
+    return NodeConfig.load(flags, environment, file);
   }
 
   private Path file(String text) throws IOException {
@@ -243,10 +242,7 @@ final class NodeConfigTest {
   @Test
   void sampleFile_asWritten_setsNothing() throws Exception {
     NodeConfig config =
-        load(
-            Map.of(),
-            Map.of("XDG_STATE_HOME", "/state"),
-            file(SampleConfig.generate(KeaHaPlugin.INSTANCE)));
+        load(Map.of(), Map.of("XDG_STATE_HOME", "/state"), file(SampleConfig.generate()));
 
     NodeConfig defaults =
         load(
@@ -255,14 +251,14 @@ final class NodeConfigTest {
 
     assertThat(config.identity()).isEqualTo(defaults.identity());
     assertThat(config.feed()).isEqualTo(defaults.feed());
-    assertThat(NodeSettings.all(KeaHaPlugin.INSTANCE))
+    assertThat(NodeSettings.all())
         .allSatisfy(setting -> assertThat(config.find(setting)).isEqualTo(defaults.find(setting)));
   }
 
   @Test
   void sampleFile_fullyUncommented_isValid() throws Exception {
     String text =
-        SampleConfig.generate(KeaHaPlugin.INSTANCE)
+        SampleConfig.generate()
             .lines()
             .map(NodeConfigTest::uncomment)
             .reduce("", (a, b) -> a + b + "\n");
@@ -280,7 +276,7 @@ final class NodeConfigTest {
   void sampleFile_inThePackage_matchesTheGeneratedOne() throws IOException {
     assertThat(Files.readString(Checkout.file("deploy", "etc", "bindery.yaml")))
         .as("deploy/etc/bindery.yaml; regenerate it with: bindery node --print-sample")
-        .isEqualTo(SampleConfig.generate(KeaHaPlugin.INSTANCE));
+        .isEqualTo(SampleConfig.generate());
   }
 
   @Test

@@ -135,7 +135,7 @@ public final class Cluster implements AutoCloseable {
 
   /** Prepares a node with the next number, which waits for {@code bindery member add}. */
   public Node addJoiningNode() {
-    return addNode().set("join", true).setMembers(nodes);
+    return addNode().setJoining(true).setMembers(nodes);
   }
 
   /**

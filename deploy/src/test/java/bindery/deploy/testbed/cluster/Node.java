@@ -45,6 +45,7 @@ public final class Node implements AutoCloseable {
   private PackagedProgram program;
   private List<String> wrapper = List.of();
   private boolean hasStarted;
+  private boolean isJoining;
   private volatile String host;
 
   /**
@@ -206,16 +207,21 @@ public final class Node implements AutoCloseable {
     }
   }
 
+  /** Sets whether the first start waits to be added to a cluster, instead of creating one. */
+  @CanIgnoreReturnValue
+  public Node setJoining(boolean value) {
+    isJoining = value;
+    return this;
+  }
+
   /**
    * Starts the node unless it is running, and does not wait for it. The first start may create a
-   * cluster, unless the node has data or the option {@code join}.
+   * cluster, unless the node has data or {@linkplain #setJoining joins one}.
    */
   @CanIgnoreReturnValue
   public Node start() {
     if (!process.isAlive()) {
-      if (!hasStarted
-          && !Boolean.TRUE.equals(options.get("join"))
-          && Files.notExists(dataDirectory().resolve("member"))) {
+      if (!hasStarted && !isJoining && Files.notExists(dataDirectory().resolve("member"))) {
         permitBootstrap(dataDirectory());
       }
       hasStarted = true;

@@ -24,7 +24,6 @@ import bindery.kea.ha.HaConnector;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;
-import bindery.kea.ha.options.KeaHaOption;
 import bindery.logging.LogFormat;
 import bindery.model.HostPort;
 import java.io.Closeable;
@@ -35,7 +34,6 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,10 +43,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** Implements {@code bindery feed kea-ha}, which feeds updates as Kea's HA backup server. */
@@ -106,43 +102,93 @@ public final class FeedKeaHaCommand extends BaseCommand {
               + " authentication. Default: disabled.")
   private @Nullable String http;
 
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      defaultValue = "127.0.0.1:8765",
+      description =
+          "Address on which to listen for lease updates from Kea. Default: ${DEFAULT-VALUE}.")
+  private String listen = "";
+
+  @Option(
+      names = "--kea",
+      paramLabel = "URL",
+      split = ",",
+      description =
+          "URL of Kea's HA listener: the url of the server's own entry under peers in its"
+              + " configuration. For an HA pair, give the URLs of both servers.")
+  private List<String> keaUrls = new ArrayList<>();
+
+  @Option(
+      names = "--kea-config",
+      paramLabel = "FILE",
+      description =
+          "Kea configuration file to check and to import links from, at startup and after"
+              + " changes. If not set, config-get is used.")
+  private @Nullable Path keaConfig;
+
+  @Option(
+      names = "--control-socket",
+      paramLabel = "PATH",
+      description =
+          "Kea's control socket, for its configuration and grant count. Default: the socket"
+              + " that --kea-config names, if it can be opened. Without both options, config-get is"
+              + " sent to the URL in --kea, where Kea may refuse it.")
+  private @Nullable Path controlSocket;
+
+  @Option(
+      names = "--accept",
+      paramLabel = "CHECK",
+      split = ",",
+      description = "Checks of Kea that may fail without a warning, such as store-extended-info.")
+  private List<String> acceptedNames = new ArrayList<>();
+
+  @Option(
+      names = "--wait-for-commit",
+      paramLabel = "WHEN",
+      defaultValue = "auto",
+      description =
+          "When the response to Kea waits until the cluster has committed the lease update:"
+              + " always, never, or auto. Auto waits if Kea's configuration has wait-backup-ack or"
+              + " cannot be read. Waiting limits the update rate. Default: ${DEFAULT-VALUE}.")
+  private CommitWait commitWait = CommitWait.AUTO;
+
+  @Option(
+      names = "--ack-within",
+      paramLabel = "DURATION",
+      defaultValue = "2s",
+      description =
+          "Maximum time that a response to Kea waits for the commit (see --wait-for-commit)."
+              + " Kea then gets success anyway, and reconciliation repairs any missed update."
+              + " Default: ${DEFAULT-VALUE}.")
+  private Duration ackWithin = Duration.ZERO;
+
+  @Option(
+      names = "--reconcile-every",
+      paramLabel = "DURATION",
+      defaultValue = "1h",
+      description =
+          "Time from the end of one reconciliation to the start of the next. A reconciliation"
+              + " reads all leases from Kea, which finds expired leases and changes made by an"
+              + " administrator. Default: ${DEFAULT-VALUE}.")
+  private Duration reconcileEvery = Duration.ZERO;
+
+  @Option(
+      names = "--page",
+      paramLabel = "LEASES",
+      defaultValue = "1000",
+      description =
+          "Number of leases to request from Kea at a time during reconciliation. Kea serves no"
+              + " clients while it reads a page. Default: ${DEFAULT-VALUE}.")
+  private int pageLeases;
+
+  @Mixin private KeaSecurityArguments security = new KeaSecurityArguments();
+
   // Null until it has started. It then reconciles anyway, so an earlier SIGHUP is not needed.
   private volatile @Nullable HaConnector runningConnector;
 
-  private FeedKeaHaCommand(Invocation invocation) {
+  public FeedKeaHaCommand(Invocation invocation) {
     this.invocation = invocation;
-  }
-
-  public static CommandLine create(Invocation invocation) {
-    CommandLine command = new CommandLine(new FeedKeaHaCommand(invocation));
-    for (KeaHaOption option : KeaHaOption.values()) {
-      command.getCommandSpec().addOption(flag(option));
-    }
-    return command;
-  }
-
-  private static OptionSpec flag(KeaHaOption option) {
-    OptionSpec.Builder flag =
-        OptionSpec.builder(option.flag())
-            .type(option.type())
-            .paramLabel(option.label())
-            .description(
-                option.description(KeaHaOption::flag).replaceFirst("\\.?$", ".")
-                    + (option.defaultValue().isEmpty() ? "" : " Default: ${DEFAULT-VALUE}."));
-    if (option.type().isArray()) {
-      flag.splitRegex(",");
-    }
-    option.defaultValue().ifPresent(flag::defaultValue);
-    return flag.build();
-  }
-
-  private <T> Optional<T> find(KeaHaOption option, Class<T> type) {
-    Object value = commandLine().getCommandSpec().findOption(option.flag()).getValue();
-    return Optional.ofNullable(type.cast(value));
-  }
-
-  private <T> T get(KeaHaOption option, Class<T> type) {
-    return find(option, type).orElseThrow();
   }
 
   @Override
@@ -156,7 +202,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
     if (check.isChecking()) {
       return runCheck();
     }
-    if (list(KeaHaOption.KEA).isEmpty()) {
+    if (keaUrls.isEmpty()) {
       throw usageError("Missing required option: '--kea=URL'");
     }
     HaOptions options = options();
@@ -177,18 +223,18 @@ public final class FeedKeaHaCommand extends BaseCommand {
 
   private int runCheck() throws InterruptedException {
     List<String> problems = new ArrayList<>();
-    InetSocketAddress listen = listenAddress(problems);
+    InetSocketAddress address = listenAddress(problems);
     HaPeerChecks checks =
-        new HaPeerChecks(listen, keaUrls(problems), securitySettings().tlsFiles(), () -> 0);
+        new HaPeerChecks(address, parseKeaUrls(problems), security.settings().tlsFiles(), () -> 0);
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(commandLine(), problems);
     }
-    HaCheckFactory.tryCredentials(checks, securityForCheck(listen));
+    HaCheckFactory.tryCredentials(checks, securityForCheck(address));
     Set<KeaRequirement> accepted = accepted();
     KeaConfigMonitor monitor =
         check.monitor(
-            find(KeaHaOption.CONTROL_SOCKET, Path.class),
-            find(KeaHaOption.CONFIGURATION, Path.class),
+            Optional.ofNullable(controlSocket),
+            Optional.ofNullable(keaConfig),
             invocation.environment());
     HaCheckFactory.describeUnreadLeaseFile(monitor.poll(), invocation.environment())
         .ifPresent(text -> printMessage("Note: " + VisibleText.of(text)));
@@ -196,14 +242,14 @@ public final class FeedKeaHaCommand extends BaseCommand {
   }
 
   // The other checks do not need these files, so an unusable one does not stop --check.
-  private HaSecurity securityForCheck(InetSocketAddress listen) {
+  private HaSecurity securityForCheck(InetSocketAddress address) {
     List<String> problems = new ArrayList<>();
-    HaSecurity security = securitySettings().load(FeedKeaHaCommand::flagForKey, problems);
-    Stream.concat(problems.stream(), findExposure(listen).stream())
+    HaSecurity loaded = security.settings().load(problems);
+    Stream.concat(problems.stream(), findExposure(address).stream())
         .forEach(
             problem ->
                 printMessage("Warning: the feeder cannot start with these options: " + problem));
-    return problems.isEmpty() ? security : HaSecurity.INSECURE;
+    return problems.isEmpty() ? loaded : HaSecurity.INSECURE;
   }
 
   private Integer runConnector(
@@ -272,25 +318,13 @@ public final class FeedKeaHaCommand extends BaseCommand {
     }
   }
 
-  private HaSecurity.SecuritySettings securitySettings() {
-    return new HaSecurity.SecuritySettings(
-        find(KeaHaOption.USER, String.class),
-        find(KeaHaOption.PASSWORD_FILE, Path.class),
-        find(KeaHaOption.KEA_USER, String.class),
-        find(KeaHaOption.KEA_PASSWORD_FILE, Path.class),
-        find(KeaHaOption.CERTIFICATE, Path.class),
-        find(KeaHaOption.KEY, Path.class),
-        find(KeaHaOption.CLIENT_AUTHORITY, Path.class),
-        find(KeaHaOption.KEA_AUTHORITY, Path.class));
-  }
-
   private HaOptions options() {
     FeederId id = arguments.feederId("kea", "kea-ha");
     List<String> problems = new ArrayList<>();
-    HaSecurity access = securitySettings().load(FeedKeaHaCommand::flagForKey, problems);
+    HaSecurity access = security.settings().load(problems);
     InetSocketAddress address = listenAddress(problems);
     findExposure(address).ifPresent(problems::add);
-    List<URI> urls = keaUrls(problems);
+    List<URI> urls = parseKeaUrls(problems);
     try {
       HaOptions options =
           new HaOptions(
@@ -299,10 +333,10 @@ public final class FeedKeaHaCommand extends BaseCommand {
               address,
               access,
               urls,
-              get(KeaHaOption.WAIT_FOR_COMMIT, CommitWait.class),
-              get(KeaHaOption.ACK_WITHIN, Duration.class),
-              get(KeaHaOption.RECONCILE_EVERY, Duration.class),
-              get(KeaHaOption.PAGE, Integer.class),
+              commitWait,
+              ackWithin,
+              reconcileEvery,
+              pageLeases,
               stateDirectory == null
                   ? invocation
                       .stateDirectory()
@@ -310,8 +344,8 @@ public final class FeedKeaHaCommand extends BaseCommand {
                       .resolve(id.source())
                       .resolve(id.feeder())
                   : stateDirectory,
-              find(KeaHaOption.CONFIGURATION, Path.class),
-              find(KeaHaOption.CONTROL_SOCKET, Path.class),
+              Optional.ofNullable(keaConfig),
+              Optional.ofNullable(controlSocket),
               accepted());
       if (problems.isEmpty()) {
         return options;
@@ -322,17 +356,13 @@ public final class FeedKeaHaCommand extends BaseCommand {
     throw new InvalidOptionsException(commandLine(), problems);
   }
 
-  private List<String> list(KeaHaOption option) {
-    return find(option, String[].class).map(Arrays::asList).orElse(List.of());
-  }
-
   private Set<KeaRequirement> accepted() {
-    return CheckArguments.parseAccepted(commandLine(), list(KeaHaOption.ACCEPT));
+    return CheckArguments.parseAccepted(commandLine(), acceptedNames);
   }
 
-  private List<URI> keaUrls(List<String> problems) {
+  private List<URI> parseKeaUrls(List<String> problems) {
     List<URI> urls = new ArrayList<>();
-    for (String kea : list(KeaHaOption.KEA)) {
+    for (String kea : keaUrls) {
       try {
         urls.add(HaOptions.parseUrl(kea));
       } catch (IllegalArgumentException e) {
@@ -342,34 +372,27 @@ public final class FeedKeaHaCommand extends BaseCommand {
     return urls;
   }
 
-  private static String flagForKey(String key) {
-    return Arrays.stream(KeaHaOption.values())
-        .filter(option -> option.key().equals(key))
-        .findFirst()
-        .orElseThrow()
-        .flag();
-  }
-
   private InetSocketAddress listenAddress(List<String> problems) {
     try {
-      return ListenAddress.of(HostPort.parse(get(KeaHaOption.LISTEN, String.class)));
+      return ListenAddress.of(HostPort.parse(listen));
     } catch (IllegalArgumentException e) {
       problems.add("--listen: " + e.getMessage());
       return new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     }
   }
 
-  private Optional<String> findExposure(InetSocketAddress listen) {
-    if (isInsecure || listen.getAddress().isLoopbackAddress()) {
+  private Optional<String> findExposure(InetSocketAddress address) {
+    if (isInsecure || address.getAddress().isLoopbackAddress()) {
       return Optional.empty();
     }
-    return HaSecurity.findMissingProtection(
-            option -> find(option, Object.class).isPresent(), KeaHaOption::flag)
+    return security
+        .settings()
+        .findMissingProtection()
         .map(
             missing ->
                 String.format(
                     "--listen %s is not a loopback address, and %s; set them, use a loopback"
                         + " address, or specify --insecure on a closed network",
-                    get(KeaHaOption.LISTEN, String.class), missing));
+                    listen, missing));
   }
 }

@@ -57,7 +57,7 @@ record FeederProgram(
     CommandLine command(Invocation invocation) {
       return switch (this) {
         case KEA_CSV -> new CommandLine(new FeedKeaCsvCommand(invocation));
-        case KEA_HA -> FeedKeaHaCommand.create(invocation);
+        case KEA_HA -> new CommandLine(new FeedKeaHaCommand(invocation));
         case DHCPD -> new CommandLine(new FeedDhcpdCommand(invocation));
       };
     }

@@ -2,7 +2,6 @@ package bindery.cli.hosts;
 
 import bindery.base.ShellWord;
 import bindery.cli.cert.CertificateKeeper;
-import bindery.cli.node.KeaHaPlugin;
 import bindery.model.HostPort;
 import bindery.node.config.ConfigException;
 import bindery.node.config.ConfigFileBuilder;
@@ -106,7 +105,7 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
     if (address.isEmpty() || !CertificateKeeper.isName(name)) {
       return Optional.empty();
     }
-    ConfigFileBuilder options = new ConfigFileBuilder(KeaHaPlugin.INSTANCE);
+    ConfigFileBuilder options = new ConfigFileBuilder();
     setDefaults(options, name, address.get(), node.origin());
     options.set(NodeSettings.FEED_RETAIN_HISTORY, root.get("retain-history").node(), root.origin());
     for (DescriptionValue layer : List.of(root.get("options"), node.get("options"))) {
@@ -250,7 +249,7 @@ record NodeProgram(String host, String address, List<String> names, NodeConfig c
     }
     NodeConfig before;
     try {
-      before = ConfigFileBuilder.parse(previousYaml, KeaHaPlugin.INSTANCE);
+      before = ConfigFileBuilder.parse(previousYaml);
     } catch (ConfigException e) {
       return restart; // another version has written it
     }

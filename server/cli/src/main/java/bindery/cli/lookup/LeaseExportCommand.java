@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.dhatim.fastexcel.Worksheet;
 import org.jspecify.annotations.Nullable;
@@ -264,10 +263,10 @@ final class LeaseExportCommand extends LookupCommand {
     if (source == null || (format() != Format.kea_csv && !isOnCommandLine("--source"))) {
       return export(request.build(), LeasesResponse::getLeasesList, sink, showsProgress);
     }
-    SourceFilter filter = new SourceFilter(source.text());
+    SourceExportCounter counter = new SourceExportCounter(source.text());
     LookupSummary summary =
-        export(request.setSource(source.text()).build(), filter::select, sink, showsProgress);
-    return summary.toBuilder().setResults(filter.finish()).build();
+        export(request.setSource(source.text()).build(), counter::count, sink, showsProgress);
+    return summary.toBuilder().setResults(counter.finish()).build();
   }
 
   private LookupSummary export(
@@ -276,7 +275,6 @@ final class LeaseExportCommand extends LookupCommand {
       LeaseSink sink,
       boolean showsProgress)
       throws CommandException, IOException, InterruptedException {
-    AtomicBoolean isRelayPending = new AtomicBoolean(!request.getRelay().isEmpty());
     try {
       return request(
           showsProgress,
@@ -284,11 +282,6 @@ final class LeaseExportCommand extends LookupCommand {
               client.export(
                   request,
                   response -> {
-                    if (isRelayPending.getAndSet(false)
-                        && response.getInterpretationsCount() == 0) {
-                      throw usageError(
-                          "--relay: the node would export all leases (expected a node of version 2.0.0 or later)");
-                    }
                     if (response.hasProgress()) {
                       onProgress.accept(response.getProgress());
                     }

@@ -88,7 +88,7 @@ public final class LocalNodeDefaults {
     }
     NodeEndpoint endpoint;
     try {
-      endpoint = NodeEndpoint.read(file, KeaHaPlugin.INSTANCE);
+      endpoint = NodeEndpoint.read(file);
     } catch (ConfigException e) {
       command
           .getErr()

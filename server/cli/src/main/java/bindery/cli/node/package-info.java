@@ -1,7 +1,4 @@
-/**
- * The commands that run a node, or work on a snapshot or a stopped node's data directory. {@code
- * KeaHaPlugin} connects Kea's HA connector to a node.
- */
+/** The commands that run a node, or work on a snapshot or a stopped node's data directory. */
 @NullMarked
 package bindery.cli.node;
 

@@ -172,17 +172,6 @@ final class LookupCommandsTest {
   }
 
   @Test
-  void export_nodeIgnoresTheRelay_writesNoLease() {
-    answer(LookupSummary.newBuilder().setResults(1));
-
-    CommandRun run = run("lease", "export", "--relay", "2001:db8:a::1");
-
-    assertThat(run.exit()).isEqualTo(2);
-    assertThat(run.err()).contains("the node would export all leases");
-    assertThat(run.out()).doesNotContain("2001:db8::1");
-  }
-
-  @Test
   void export_clientText_staysTextInCsvAndJson() throws IOException {
     answer(LookupSummary.newBuilder().setResults(1));
 

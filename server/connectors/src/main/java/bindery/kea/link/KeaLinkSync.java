@@ -228,7 +228,7 @@ public final class KeaLinkSync {
     if (!error.isEmpty() && !error.equals(lastReadError)) {
       if (state.serverFailure().filter(KeaRefusedException.class::isInstance).isPresent()) {
         LOG.warn(
-            "event=links_not_told {} (set --kea-config, or kea-ha.config on a node, to Kea's configuration file); links are not imported from Kea, but leases are still sent to the cluster",
+            "event=links_not_told {} (set --kea-config to Kea's configuration file); links are not imported from Kea, but leases are still sent to the cluster",
             error);
       } else {
         logNotImported(error);

@@ -187,8 +187,6 @@ public final class LeasequeryStats {
           for (WithheldReason reason : WithheldReason.values()) {
             callback.call((double) withheld.count(reason), label(reason));
           }
-          // No answer is withheld for this reason, but dashboards may select the series.
-          callback.call(0, "clock");
         });
   }
 

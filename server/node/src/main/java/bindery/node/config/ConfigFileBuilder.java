@@ -21,15 +21,9 @@ public final class ConfigFileBuilder {
           .enable(YAMLGenerator.Feature.INDENT_ARRAYS_WITH_INDICATOR)
           .build();
 
-  private final FeederPlugin plugin;
-  private final List<Setting<?>> settings;
+  private final List<Setting<?>> settings = NodeSettings.all();
   private final ConfigProblems inputProblems = new ConfigProblems();
   private final Map<String, ConfigFileParser.Value> values = new HashMap<>();
-
-  public ConfigFileBuilder(FeederPlugin plugin) {
-    this.plugin = plugin;
-    settings = NodeSettings.all(plugin);
-  }
 
   /** Sets options that are written as in a node's file. */
   public void setAll(JsonNode options, String origin) {
@@ -52,7 +46,7 @@ public final class ConfigFileBuilder {
     ConfigProblems problems = new ConfigProblems();
     inputProblems.list().forEach(problems::add);
     ConfigValues parsed = ConfigValues.read(Map.of(), Map.of(), values, settings, problems);
-    return NodeConfig.validate(parsed, plugin, Map.of(), true, problems);
+    return NodeConfig.validate(parsed, Map.of(), true, problems);
   }
 
   /** Returns the file's text, with the options in the order of the sample file. */
@@ -73,9 +67,8 @@ public final class ConfigFileBuilder {
   }
 
   /** Validates a text that {@link #toYaml} has returned. */
-  public static NodeConfig parse(String yaml, FeederPlugin plugin)
-      throws ConfigException, JsonProcessingException {
-    ConfigFileBuilder builder = new ConfigFileBuilder(plugin);
+  public static NodeConfig parse(String yaml) throws ConfigException, JsonProcessingException {
+    ConfigFileBuilder builder = new ConfigFileBuilder();
     builder.setAll(YAML.readTree(yaml), "");
     return builder.build();
   }

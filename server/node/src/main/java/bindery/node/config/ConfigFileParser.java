@@ -21,6 +21,15 @@ final class ConfigFileParser {
    */
   record Value(JsonNode node, String text, String origin) {}
 
+  /** Says what to do about each option or section that an earlier version had. */
+  private static final Map<String, String> REMOVED_OPTIONS =
+      Map.of(
+          "join",
+          "delete that line, because a node without data always waits to join",
+          "kea-ha",
+          "run the service bindery-kea-ha on Kea's host instead, and delete this section; see"
+              + " docs/kea.md");
+
   private final String origin;
   private final ConfigProblems problems;
   private final Map<String, Value> values = new LinkedHashMap<>();
@@ -55,6 +64,7 @@ final class ConfigFileParser {
 
   private void readEntry(String key, JsonNode value) {
     Setting<?> setting = settings.get(key);
+    String removal = REMOVED_OPTIONS.get(key.split("\\.", 2)[0]);
     if (setting != null) {
       readValue(setting, value);
     } else if (isSection(key)) {
@@ -65,6 +75,12 @@ final class ConfigFileParser {
                 .formatted(origin, key, value, firstOptionIn(key)));
       }
       value.properties().forEach(entry -> readEntry(key + "." + entry.getKey(), entry.getValue()));
+    } else if (removal != null) {
+      // The sample files of earlier versions have a blank kea-ha section, which sets nothing.
+      if (!value.isNull()) {
+        problems.add(
+            "%s: the option %s was removed in version 3.0.0; %s".formatted(origin, key, removal));
+      }
     } else {
       problems.add(
           origin

@@ -6,29 +6,16 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Holds a node's flags (by option key), environment and optional file, for reloading.
- *
- * @param plugin declares the options of the embedded feeder, and starts it
- */
+/** Holds a node's flags (by option key), environment and optional file, for reloading. */
 public record ConfigSource(
-    Map<String, String> flags,
-    Map<String, String> environment,
-    @Nullable Path file,
-    FeederPlugin plugin) {
+    Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
   public ConfigSource {
     flags = Map.copyOf(flags);
     environment = Map.copyOf(environment);
   }
 
-  /** Creates the source of a node that cannot run a feeder. */
-  public ConfigSource(
-      Map<String, String> flags, Map<String, String> environment, @Nullable Path file) {
-    this(flags, environment, file, FeederPlugin.NONE);
-  }
-
   public NodeConfig load() throws ConfigException {
-    return NodeConfig.load(flags, environment, file, plugin);
+    return NodeConfig.load(flags, environment, file);
   }
 
   boolean isFileMissing() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Holds the parsed value of every node option. A flag takes precedence over the environment, then
  * the file, then the default.
  */
-public final class ConfigValues {
+final class ConfigValues {
   private final Map<String, Object> values = new HashMap<>();
   private final Map<String, String> origins = new HashMap<>();
   private final Set<String> explicitKeys = new HashSet<>();
@@ -68,17 +68,17 @@ public final class ConfigValues {
     return value;
   }
 
-  public boolean isSet(Setting<?> setting) {
+  boolean isSet(Setting<?> setting) {
     return explicitKeys.contains(setting.key());
   }
 
   /** Returns the flag, variable or file key that set the option, for error messages. */
-  public String origin(Setting<?> setting) {
+  String origin(Setting<?> setting) {
     return origins.getOrDefault(setting.key(), setting.key());
   }
 
   @SuppressWarnings("unchecked") // each value was put by its own setting's parser
-  public <T> @Nullable T find(Setting<T> setting) {
+  <T> @Nullable T find(Setting<T> setting) {
     return (T) values.get(setting.key());
   }
 }

@@ -25,9 +25,9 @@ public record NodeEndpoint(String cluster, String node, HostPort api, Optional<T
    *
    * @throws ConfigException if the file is unreadable, or one of the needed options is invalid
    */
-  public static NodeEndpoint read(Path file, FeederPlugin plugin) throws ConfigException {
+  public static NodeEndpoint read(Path file) throws ConfigException {
     ConfigProblems problems = new ConfigProblems();
-    List<Setting<?>> all = NodeSettings.all(plugin);
+    List<Setting<?>> all = NodeSettings.all();
     ConfigValues values =
         ConfigValues.read(
             Map.of(), Map.of(), ConfigFileParser.read(file, all, problems), all, problems);
@@ -47,7 +47,7 @@ public record NodeEndpoint(String cluster, String node, HostPort api, Optional<T
   }
 
   /** Returns the address at which this host reaches one of its own listeners. */
-  public static HostPort connectAddress(InetSocketAddress listen) {
+  private static HostPort connectAddress(InetSocketAddress listen) {
     InetAddress host =
         listen.getAddress().isAnyLocalAddress()
             ? InetAddress.getLoopbackAddress()

@@ -12,7 +12,7 @@ public final class SampleConfig {
 
   private SampleConfig() {}
 
-  public static String generate(FeederPlugin plugin) {
+  public static String generate() {
     StringBuilder out = new StringBuilder();
     out.append(
         """
@@ -24,7 +24,7 @@ public final class SampleConfig {
         # To check a file without starting the node: bindery node --check --config FILE
         """);
     String section = "";
-    for (Setting<?> setting : NodeSettings.all(plugin)) {
+    for (Setting<?> setting : NodeSettings.all()) {
       int dot = setting.key().indexOf('.');
       String prefix = dot < 0 ? "" : setting.key().substring(0, dot);
       String name = setting.key().substring(dot + 1);

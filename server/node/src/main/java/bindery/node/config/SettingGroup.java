@@ -4,15 +4,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Creates and lists the options of one class, so that declaring an option also registers it. */
-public final class SettingGroup {
+final class SettingGroup {
   private final List<Setting<?>> settings = new ArrayList<>();
 
-  public <T> Setting<T> of(String key, SettingType<T> type, String defaultText, String help) {
+  <T> Setting<T> of(String key, SettingType<T> type, String defaultText, String help) {
     return add(new Setting<>(key, type, defaultText, defaultText, help));
   }
 
-  public <T> Setting<T> withoutDefault(
-      String key, SettingType<T> type, String example, String help) {
+  <T> Setting<T> withoutDefault(String key, SettingType<T> type, String example, String help) {
     return add(new Setting<>(key, type, null, example, help));
   }
 
@@ -22,7 +21,7 @@ public final class SettingGroup {
   }
 
   /** Returns the options in the order of their declaration. */
-  public List<Setting<?>> all() {
+  List<Setting<?>> all() {
     return List.copyOf(settings);
   }
 }

@@ -2,8 +2,7 @@
  * Declares, reads and validates a node's settings.
  *
  * <p>{@code NodeSettings} declares each setting once. {@code ConfigValues} takes values from flags,
- * environment, file and defaults, and reports all problems together. A {@code FeederPlugin} adds
- * the settings of a feeder that runs inside the node.
+ * environment, file and defaults, and reports all problems together.
  */
 @NullMarked
 package bindery.node.config;

@@ -141,12 +141,12 @@ final class ConfigReloaderTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "5471, n2: 'b:5471' }, join: true | false",
+        "5471, n2: 'b:5471' } | false",
         "5471, n2: 'b:5471', n3: 'c:5471' } | false",
         "5481, n2: 'b:5471' } | true"
       })
-  void needsRestartFor_joinOrMembersChanged_isTrueOnlyForTheOwnAddress(
-      String rest, boolean expected) throws Exception {
+  void needsRestartFor_membersChanged_isTrueOnlyForTheOwnAddress(String rest, boolean expected)
+      throws Exception {
     ConfigSource source = new ConfigSource(Map.of(), Map.of(), file);
     replaceFile("{ members: { n1: '127.0.0.1:5471', n2: 'b:5471' } }");
     NodeConfig before = source.load();

@@ -83,7 +83,7 @@ public final class HaEndpoint implements HaListener {
               + address
               + ": "
               + e.getMessage()
-              + " (choose another address with --listen, or kea-ha.listen on a node, and set it as"
+              + " (choose another address with --listen, and set it as"
               + " this peer's url in Kea's configuration)",
           e);
     }

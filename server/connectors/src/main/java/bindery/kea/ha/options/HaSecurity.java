@@ -8,10 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -37,35 +34,6 @@ public record HaSecurity(
       new HaSecurity(null, Optional.empty(), null, Optional.empty(), FeederTlsFiles.NONE);
 
   /**
-   * Returns what a listener lacks before other hosts may reach it, or empty if it lacks nothing.
-   * HTTPS alone proves only the listener's identity, so any host could send updates.
-   *
-   * @param names maps options to their flags or keys
-   */
-  public static Optional<String> findMissingProtection(
-      Predicate<KeaHaOption> isSet, Function<KeaHaOption, String> names) {
-    String authentication =
-        "%s, or %s and %s"
-            .formatted(
-                names.apply(KeaHaOption.CLIENT_AUTHORITY),
-                names.apply(KeaHaOption.USER),
-                names.apply(KeaHaOption.PASSWORD_FILE));
-    if (!isSet.test(KeaHaOption.CERTIFICATE)) {
-      return Optional.of(
-          "HTTPS is not configured (expected %s and %s, and also %s)"
-              .formatted(
-                  names.apply(KeaHaOption.CERTIFICATE),
-                  names.apply(KeaHaOption.KEY),
-                  authentication));
-    }
-    return isSet.test(KeaHaOption.CLIENT_AUTHORITY) || isSet.test(KeaHaOption.USER)
-        ? Optional.empty()
-        : Optional.of(
-            "any host could send lease updates without a certificate or a password (expected %s)"
-                .formatted(authentication));
-  }
-
-  /**
    * The configured values, named after their options.
    *
    * @param user the user name that Kea must present
@@ -88,42 +56,59 @@ public record HaSecurity(
     }
 
     /**
+     * Returns what the listener lacks before other hosts may reach it, or empty if it lacks
+     * nothing. HTTPS alone proves only the listener's identity, so any host could send updates.
+     */
+    public Optional<String> findMissingProtection() {
+      String authentication = "--client-authority, or --user and --password-file";
+      if (certificate.isEmpty()) {
+        return Optional.of(
+            "HTTPS is not configured (expected --kea-certificate and --kea-key, and also %s)"
+                .formatted(authentication));
+      }
+      return clientCa.isPresent() || user.isPresent()
+          ? Optional.empty()
+          : Optional.of(
+              "any host could send lease updates without a certificate or a password (expected %s)"
+                  .formatted(authentication));
+    }
+
+    /**
      * Loads the files.
      *
-     * @param optionLabel maps an option name to its spelling in messages
      * @param problems receives one message per error; if any is added, do not use the result
      */
-    public HaSecurity load(UnaryOperator<String> optionLabel, List<String> problems) {
+    public HaSecurity load(List<String> problems) {
       int problemsBefore = problems.size();
-      if (certificate.isPresent() != key.isPresent()) {
-        problems.add(
-            optionLabel.apply(certificate.isPresent() ? "certificate" : "key")
-                + ": cannot be used alone (expected "
-                + optionLabel.apply(certificate.isPresent() ? "key" : "certificate")
-                + " too)");
-      }
+      checkBothOrNone("--kea-certificate", certificate, "--kea-key", key, problems);
       if (clientCa.isPresent() && certificate.isEmpty()) {
         problems.add(
-            optionLabel.apply("client-authority")
-                + ": requires HTTPS (expected "
-                + optionLabel.apply("certificate")
-                + " and "
-                + optionLabel.apply("key")
-                + " too)");
+            "--client-authority: requires HTTPS (expected --kea-certificate and --kea-key too)");
       }
-      checkFile("certificate", certificate, PemFile::certificates, optionLabel, problems);
-      checkFile("key", key, PemFile::key, optionLabel, problems);
-      checkFile("client-authority", clientCa, PemFile::certificates, optionLabel, problems);
-      checkFile("kea-authority", keaCa, PemFile::certificates, optionLabel, problems);
-      HaSecurity security =
-          problems.size() == problemsBefore ? loadTls(optionLabel, problems) : INSECURE;
+      checkFile("--kea-certificate", certificate, PemFile::certificates, problems);
+      checkFile("--kea-key", key, PemFile::key, problems);
+      checkFile("--client-authority", clientCa, PemFile::certificates, problems);
+      checkFile("--kea-authority", keaCa, PemFile::certificates, problems);
+      HaSecurity security = problems.size() == problemsBefore ? loadTls(problems) : INSECURE;
       return new HaSecurity(
           security.serverTls(),
-          loadCredentials("user", user, "password-file", passwordFile, optionLabel, problems),
+          loadCredentials("--user", user, "--password-file", passwordFile, problems),
           security.clientTls(),
-          loadCredentials(
-              "kea-user", keaUser, "kea-password-file", keaPasswordFile, optionLabel, problems),
+          loadCredentials("--kea-user", keaUser, "--kea-password-file", keaPasswordFile, problems),
           tlsFiles());
+    }
+
+    private static void checkBothOrNone(
+        String option,
+        Optional<?> value,
+        String other,
+        Optional<?> otherValue,
+        List<String> problems) {
+      if (value.isPresent() != otherValue.isPresent()) {
+        problems.add(
+            "%s: cannot be used alone (expected %s too)"
+                .formatted(value.isPresent() ? option : other, value.isPresent() ? other : option));
+      }
     }
 
     private interface PemParser {
@@ -131,21 +116,17 @@ public record HaSecurity(
     }
 
     private static void checkFile(
-        String name,
-        Optional<Path> file,
-        PemParser parser,
-        UnaryOperator<String> optionLabel,
-        List<String> problems) {
+        String name, Optional<Path> file, PemParser parser, List<String> problems) {
       try {
         if (file.isPresent()) {
           var unused = parser.parse(PemFile.read(file.get()));
         }
       } catch (IOException e) {
-        problems.add(optionLabel.apply(name) + ": " + e.getMessage());
+        problems.add(name + ": " + e.getMessage());
       }
     }
 
-    private HaSecurity loadTls(UnaryOperator<String> optionLabel, List<String> problems) {
+    private HaSecurity loadTls(List<String> problems) {
       Optional<KeyPairFiles> identity =
           certificate.map(path -> new KeyPairFiles(path, key.orElseThrow()));
       List<Path> files =
@@ -162,8 +143,7 @@ public record HaSecurity(
             Optional.empty(),
             tlsFiles());
       } catch (IOException e) {
-        problems.add(
-            optionLabel.apply(key.isPresent() ? "key" : "kea-authority") + ": " + e.getMessage());
+        problems.add((key.isPresent() ? "--kea-key" : "--kea-authority") + ": " + e.getMessage());
         return INSECURE;
       }
     }
@@ -173,25 +153,17 @@ public record HaSecurity(
         Optional<String> user,
         String fileOption,
         Optional<Path> file,
-        UnaryOperator<String> optionLabel,
         List<String> problems) {
-      if (user.isEmpty() && file.isEmpty()) {
-        return Optional.empty();
-      }
+      checkBothOrNone(userOption, user, fileOption, file, problems);
       if (user.isEmpty() || file.isEmpty()) {
-        problems.add(
-            optionLabel.apply(user.isPresent() ? userOption : fileOption)
-                + ": cannot be used alone (expected "
-                + optionLabel.apply(user.isPresent() ? fileOption : userOption)
-                + " too)");
         return Optional.empty();
       }
       try {
         return Optional.of(BasicAuthCredentials.read(user.get(), file.get()));
       } catch (IOException e) {
-        problems.add(optionLabel.apply(fileOption) + ": " + e.getMessage());
+        problems.add(fileOption + ": " + e.getMessage());
       } catch (IllegalArgumentException e) {
-        problems.add(optionLabel.apply(userOption) + ": " + e.getMessage());
+        problems.add(userOption + ": " + e.getMessage());
       }
       return Optional.empty();
     }

@@ -417,7 +417,7 @@ public final class KeaHaClient implements KeaClient {
           location
               + ": Kea's response exceeds the limit of "
               + RESPONSE_BYTES_MAX
-              + " bytes (reduce --page, or kea-ha.page on a node)");
+              + " bytes (reduce --page)");
     }
     JsonNode response = MAPPER.readTree(bytes);
     JsonNode first = response.isArray() ? response.path(0) : response;
@@ -438,10 +438,7 @@ public final class KeaHaClient implements KeaClient {
               + result
               + ": "
               + response.path("text").asText("no error text")
-              + (status == 401
-                  ? " (check --kea-user and --kea-password-file, or kea-ha.kea-user and"
-                      + " kea-ha.kea-password-file on a node)"
-                  : ""));
+              + (status == 401 ? " (check --kea-user and --kea-password-file)" : ""));
     }
   }
 }

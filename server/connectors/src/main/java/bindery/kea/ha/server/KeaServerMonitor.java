@@ -122,7 +122,7 @@ public final class KeaServerMonitor {
       LOG.warn(
           "event=kea_pair {}; an unreachable Kea server may hold leases that no other server has,"
               + " so reconciliation removes no leases until it responds (if it was shut down"
-              + " permanently, remove its URL from --kea, or kea-ha.urls on a node)",
+              + " permanently, remove its URL from --kea)",
           String.join("; ", lastResult.unreachable().values()));
     }
     return true;

@@ -237,7 +237,7 @@ public final class KeaServerPoller {
             result.server().uri()
                 + " has served clients without updating its HA partner "
                 + String.join(", ", unconfigured)
-                + ", whose URL must be added to --kea (kea-ha.urls on a node)");
+                + ", whose URL must be added to --kea");
       }
     }
     List<KeaServer> stopped =

@@ -99,7 +99,7 @@ public final class LeaseScan {
       throws IOException, InterruptedException {
     if (++cursor.pages > PAGES_MAX) {
       throw new IOException(
-          "%s: Kea returned more than %s pages of leases (increase --page, or kea-ha.page on a node)"
+          "%s: Kea returned more than %s pages of leases (increase --page)"
               .formatted(cursor.server.uri(), PAGES_MAX));
     }
     List<JsonNode> leases = cursor.server.fetchPage(from, pageLeases);

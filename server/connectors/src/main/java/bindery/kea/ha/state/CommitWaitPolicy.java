@@ -42,7 +42,7 @@ public final class CommitWaitPolicy {
               + " its configuration cannot be read or has no HA hook yet; each response waits for"
               + " the commit, which limits the feed to one update per commit for each of Kea's"
               + " threads, and Kea queues the rest in memory; set --kea-config to Kea's file, or"
-              + " --wait-for-commit never (on a node: kea-ha.config, kea-ha.wait-for-commit)");
+              + " --wait-for-commit never");
     } else if (option == CommitWait.NEVER && next == BackupAck.AWAITED) {
       LOG.warn(
           "event=kea_commit_wait waits=false Kea uses wait-backup-ack, but wait-for-commit is"

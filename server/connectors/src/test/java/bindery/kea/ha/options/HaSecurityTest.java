@@ -82,13 +82,13 @@ final class HaSecurityTest {
 
   private static List<String> problems(HaSecurity.SecuritySettings settings) {
     List<String> problems = new ArrayList<>();
-    var unused = settings.load(name -> "--" + name, problems);
+    var unused = settings.load(problems);
     return problems;
   }
 
   private static HaSecurity loadValid(HaSecurity.SecuritySettings settings) {
     List<String> problems = new ArrayList<>();
-    HaSecurity security = settings.load(name -> "--" + name, problems);
+    HaSecurity security = settings.load(problems);
     assertThat(problems).isEmpty();
     return security;
   }
@@ -227,8 +227,8 @@ final class HaSecurityTest {
     Path own = certificateFile("own");
     assertThat(problems(tls(missing, certificates.protectedKey("own"), notPem, directory)))
         .containsExactly(
-            "--certificate: " + missing + ": no such file (expected a PEM file)",
-            "--key: "
+            "--kea-certificate: " + missing + ": no such file (expected a PEM file)",
+            "--kea-key: "
                 + files.resolve("own.protected.key")
                 + ": password-protected keys are not supported (expected an unencrypted key that"
                 + " only this user can read; convert it with: openssl pkcs8 -topk8"
@@ -242,7 +242,7 @@ final class HaSecurityTest {
             "--kea-authority: " + directory + ": is a directory (expected a PEM file)");
     assertThat(problems(tls(own, certificates.key("stranger"), null, null)))
         .containsExactly(
-            "--key: "
+            "--kea-key: "
                 + files.resolve("stranger.key")
                 + ": the private key does not match the first certificate in "
                 + own
@@ -250,9 +250,9 @@ final class HaSecurityTest {
     assertThat(problems(tls(own, own, null, null)))
         .singleElement()
         .asString()
-        .startsWith("--key: " + own + ": contains no private key");
+        .startsWith("--kea-key: " + own + ": contains no private key");
     assertThat(problems(tls(own, null, null, null)))
-        .containsExactly("--certificate: cannot be used alone (expected --key too)");
+        .containsExactly("--kea-certificate: cannot be used alone (expected --kea-key too)");
     assertThat(problems(tls(null, null, own, null)))
         .singleElement()
         .asString()

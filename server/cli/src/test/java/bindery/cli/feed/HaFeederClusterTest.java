@@ -1,7 +1,6 @@
-package bindery.cli.node;
+package bindery.cli.feed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import bindery.FreePorts;
@@ -11,17 +10,15 @@ import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
 import bindery.feeder.FeederId;
 import bindery.kea.ha.FakeKeaHaServer;
-import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.RunningHaFeeder;
 import bindery.model.HostPort;
 import bindery.node.Node;
 import bindery.node.config.ConfigSource;
-import bindery.node.config.EmbeddedFeeder;
 import bindery.node.config.NodeConfig;
 import bindery.node.config.NodeSettings;
 import bindery.raft.storage.BootstrapPermit;
 import bindery.v1.Link;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -35,26 +32,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the Kea high-availability endpoint of a real node on loopback. */
-final class NodeKeaHaTest {
+/** Tests {@code feed kea-ha} with a real node on loopback. */
+final class HaFeederClusterTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final HttpClient http = HttpClient.newHttpClient();
 
   @TempDir private Path directory = Path.of("");
 
-  private ConfigSource source(FakeKeaHaServer kea) throws IOException {
+  private ConfigSource source() throws IOException {
     Map<String, String> flags = new HashMap<>();
-    for (String listener : List.of("raft", "api", "http", "leasequery", "kea-ha")) {
+    for (String listener : List.of("raft", "api", "http", "leasequery")) {
       flags.put(listener + ".listen", FreePorts.nextAddress());
     }
     flags.put("data", directory.resolve("data").toString());
     BootstrapPermit.write(directory.resolve("data"));
     flags.put("raft.election-timeout", "300ms");
-    flags.put("kea-ha.source", "kea1");
-    flags.put("kea-ha.urls", kea.uri().toString());
-    flags.put("kea-ha.ack-within", "8s");
-    return new ConfigSource(flags, Map.of(), null, KeaHaPlugin.INSTANCE);
+    return new ConfigSource(flags, Map.of(), null);
   }
 
   private String get(String address, String path) throws IOException, InterruptedException {
@@ -84,89 +78,80 @@ final class NodeKeaHaTest {
   }
 
   @Test
-  void closeTimeout_ofTheConnector_fitsInWhatTheNodeAllows() {
-    assertThat(HaConnector.CLOSE_TIMEOUT).isLessThanOrEqualTo(EmbeddedFeeder.CLOSE_TIMEOUT);
-  }
-
-  @Test
   @Tag("slow")
-  void node_withKeaEndpoint_feedsUpdatesReloadsAndSurvivesBeingFenced() throws Exception {
+  void feeder_feedsUpdatesReloadsAndSurvivesBeingFenced() throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer()) {
       kea.configure("{ \"subnet6\": [ { \"id\": 5, \"subnet\": \"2001:db8:5::/64\" } ] }");
       kea.addLease(7);
-      ConfigSource source = source(kea);
+      ConfigSource source = source();
       NodeConfig config = source.load();
-      String listen = NodeConfig.formatAddress(KeaHaConfig.of(config).orElseThrow().listen());
-      String metrics = NodeConfig.formatAddress(config.get(NodeSettings.HTTP_LISTEN));
-      try (Node node = Node.start(source, config)) {
+      HostPort address =
+          HostPort.parse(NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)));
+
+      try (Node node = Node.start(source, config);
+          ServerList servers = new ServerList(List.of(address));
+          RunningHaFeeder feeder =
+              new RunningHaFeeder(directory.resolve("kea-ha"), kea.uri(), servers)) {
+        String listen = NodeConfig.formatAddress(feeder.address());
         await()
             .atMost(TIMEOUT)
             .untilAsserted(
                 () ->
-                    assertThat(get(metrics, "/metrics"))
+                    assertThat(get(listen, "/metrics"))
                         .contains("bindery_kea_reconciliations_total{outcome=\"whole\"} 1.0"));
         kea.addLease(8);
-        node.reload();
+        feeder.reload();
         await()
             .atMost(TIMEOUT)
             .untilAsserted(
                 () ->
-                    assertThat(get(metrics, "/metrics"))
+                    assertThat(get(listen, "/metrics"))
                         .contains("bindery_kea_corrected_leases_total{change=\"updated\"} 2.0"));
         assertThat(bulkApply(listen)).contains("Bulk apply of 1 IPv6 leases completed.");
-        assertThat(get(metrics, "/metrics"))
-            .contains("bindery_kea_leases_total{outcome=\"committed\"} 1.0", "bindery_kea_up 1.0");
-        assertThat(directory.resolve("data").resolve("kea-ha")).isDirectory();
+        await()
+            .atMost(TIMEOUT)
+            .untilAsserted(
+                () ->
+                    assertThat(get(listen, "/metrics"))
+                        .contains(
+                            "bindery_kea_leases_total{outcome=\"committed\"} 1.0",
+                            "bindery_kea_up 1.0"));
 
-        try (ServerList api =
-                new ServerList(
-                    List.of(
-                        HostPort.parse(
-                            NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))));
+        try (ServerList api = new ServerList(List.of(address));
             FeedStream other =
                 FeedStream.open(
                     api,
-                    new FeederId("kea1", config.identity().node(), Long.MAX_VALUE / 2),
+                    new FeederId("kea1", "kea-ha", Long.MAX_VALUE / 2),
                     FeedOptions.DEFAULT,
                     acked -> {})) {
           assertThat(other.opened().getLastSequence()).isZero();
           assertThat(new LinkClient(api, TIMEOUT).list().getLinksList())
               .extracting(Link::getName)
               .containsExactly("kea1/5");
-          // The connector waits for its name, and still acknowledges Kea.
+          // The feeder waits for its name, and still acknowledges Kea.
           await()
               .atMost(TIMEOUT)
               .until(
                   () -> {
                     assertThat(bulkApply(listen))
                         .contains("Bulk apply of 1 IPv6 leases completed.");
-                    return get(metrics, "/metrics").matches("(?s).*outcome=\"not_taken\"} [1-9].*");
+                    return get(listen, "/metrics").matches("(?s).*outcome=\"not_taken\"} [1-9].*");
                   });
         }
         await()
             .atMost(TIMEOUT)
             .untilAsserted(() -> assertThat(get(listen, "/status")).contains("gap: none"));
 
-        // No epoch can follow this one, so the cluster refuses the connector permanently.
-        try (ServerList api =
-            new ServerList(
-                List.of(
-                    HostPort.parse(
-                        NodeConfig.formatAddress(config.get(NodeSettings.API_LISTEN)))))) {
+        // No epoch can follow this one, so the cluster refuses the feeder permanently.
+        try (ServerList api = new ServerList(List.of(address))) {
           FeedStream.open(
                   api,
-                  new FeederId("kea1", config.identity().node(), Long.MAX_VALUE),
+                  new FeederId("kea1", "kea-ha", Long.MAX_VALUE),
                   FeedOptions.DEFAULT,
                   acked -> {})
               .close();
-          await()
-              .atMost(TIMEOUT)
-              .untilAsserted(
-                  () ->
-                      assertThatThrownBy(() -> bulkApply(listen))
-                          .isInstanceOf(ConnectException.class));
+          await().atMost(TIMEOUT).until(feeder.fatalError()::isDone);
         }
-        assertThat(get(metrics, "/livez")).isNotEmpty();
         assertThat(node.exitCode()).isZero();
       }
     }
