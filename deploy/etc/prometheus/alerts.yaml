@@ -395,10 +395,10 @@ groups:
         annotations:
           summary: "the Java heap of {{ $labels.instance }} is almost full"
           runbook: docs/monitor.md#binderyheapfull
-  # For bindery feed kea-ha with --http, scraped as the job "bindery-kea".
+  # For feeders with --http, scraped as the job "bindery-kea".
   - name: bindery-kea
     rules:
-      # Prometheus cannot scrape a `kea-ha` feeder.
+      # Prometheus cannot scrape a feeder.
       - alert: BinderyFeederDown
         expr: up{job="bindery-kea"} == 0
         for: 2m
@@ -425,7 +425,7 @@ groups:
         annotations:
           summary: "feeder {{ $labels.instance }} cannot read every Kea server of its source"
           runbook: docs/monitor.md#binderykeapartnerunreachable
-      # A `kea-ha` feeder may have missed updates, and has not reconciled since.
+      # A Kea feeder may have missed updates, and has not completed a resync since.
       - alert: BinderyKeaGapOpen
         expr: bindery_kea_gap_seconds > 0
         for: 10m

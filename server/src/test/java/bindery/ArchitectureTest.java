@@ -85,7 +85,7 @@ final class ArchitectureTest {
           uses("routes", "model base wire client http metric logging command argument"),
           // server/api-client and server/connectors
           uses("apiclient", "model base tls"),
-          uses("feeder", "model base apiclient"),
+          uses("feeder", "model base metric http apiclient"),
           uses("kea", "model base wire metric tls http apiclient feeder"),
           uses("dhcpd", "model base apiclient feeder"),
           // server/leasequery
@@ -107,7 +107,7 @@ final class ArchitectureTest {
           uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
           uses(
               "cli",
-              "model base wire store raft client tls logging command argument routes apiclient feeder kea dhcpd lookup node bench"));
+              "model base wire store raft client tls http logging command argument routes apiclient feeder kea dhcpd lookup node bench"));
 
   /** The sub-packages of each large package. Each may use only those before it. */
   private static final List<String> LAYERS =

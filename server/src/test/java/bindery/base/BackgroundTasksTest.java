@@ -14,7 +14,7 @@ import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
 import bindery.kea.FakeCluster;
-import bindery.kea.KeaTailerFactory;
+import bindery.kea.KeaTailers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaCsvRows;
 import bindery.kea.ha.FakeKeaHaServer;
@@ -54,7 +54,7 @@ final class BackgroundTasksTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   // These tasks run other tasks as their steps.
-  private static final Set<String> ROUNDS = Set.of("housekeeping", "kea-links");
+  private static final Set<String> ROUNDS = Set.of("housekeeping");
 
   private static final Set<String> TASKS =
       Set.of(
@@ -68,19 +68,25 @@ final class BackgroundTasksTest {
           apply-lag slow-followers disk-check commit-watermark leader-loss-check store-scrub
           memory-probe tls-reload config-reload node-report problem-check readiness-check
           metric-history read-point-refresh active-query-check host-addresses
-          kea-source-check kea-link-import kea-checks kea-maintenance kea-last-grants select-cluster
+          source-changes link-import findings kea-maintenance kea-last-grants select-cluster
           """
               .split("\\s+"));
 
   private static final Set<String> TAILER_TASKS =
-      Set.of("feed-progress", "kea-links", "kea-probe", "select-cluster", "source-changes");
+      Set.of(
+          "feed-progress",
+          "findings",
+          "link-import",
+          "kea-probe",
+          "select-cluster",
+          "source-changes");
 
   // Only other programs run these, or a node in a state or with a Kea that this test lacks.
   private static final Set<String> OTHER_TASKS =
       Set.of(
           """
           check-owner deadlock-check feed-ping feed-timeout kea-lease-file last-session
-          monitor-routes progress-line progress-log raft-stop-check row-findings watchdog
+          monitor-routes progress-line progress-log raft-stop-check watchdog
           """
               .split("\\s+"));
 
@@ -176,7 +182,7 @@ final class BackgroundTasksTest {
 
   private LeaseFileTailer tailer(ServerList servers) {
     Path leases = KeaCsvRows.write(directory.resolve("leases.csv"));
-    return KeaTailerFactory.create(
+    return KeaTailers.create(
         new TailerOptions(
             "kea1", "kea-csv", leases, true, Duration.ofMillis(50), Optional.empty(), TIMEOUT),
         new KeaConfigMonitor(
@@ -185,11 +191,9 @@ final class BackgroundTasksTest {
             List.of(),
             Map.of(),
             Scheduler.system()),
-        /* sendsHeartbeats= */ true,
         servers,
         servers,
         line -> {},
-        links -> {},
         FeederEnvironment.system());
   }
 

@@ -11,7 +11,7 @@ import bindery.cli.CommandRun;
 import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
-import bindery.kea.KeaTailerFactory;
+import bindery.kea.KeaTailers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.csv.KeaCsvRows;
 import bindery.model.HostPort;
@@ -276,7 +276,7 @@ final class FeederClusterTest {
               "{\"Dhcp6\": {\"subnet6\": [{\"id\": 1, \"subnet\": \"2001:db8:%d:1::/64\"}]}}"
                   .formatted(network));
       LeaseFileTailer started =
-          KeaTailerFactory.create(
+          KeaTailers.create(
               new TailerOptions(
                   "s" + network,
                   "live",
@@ -287,11 +287,9 @@ final class FeederClusterTest {
                   TIMEOUT),
               new KeaConfigMonitor(
                   Optional.empty(), Optional.of(config), List.of(), Map.of(), Scheduler.system()),
-              false,
               servers,
               adminServers,
               output::add,
-              links -> {},
               FeederEnvironment.system());
       tailer = started;
       run =
@@ -323,7 +321,7 @@ final class FeederClusterTest {
 
     void stop() throws Exception {
       if (run != null) {
-        tailer().stop();
+        tailer().runtime().stop();
         assertThat(run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
       }
     }

@@ -10,7 +10,7 @@ import bindery.base.Scheduler;
 import bindery.feeder.FeederEnvironment;
 import bindery.feeder.tail.LeaseFileTailer;
 import bindery.feeder.tail.TailerOptions;
-import bindery.kea.KeaTailerFactory;
+import bindery.kea.KeaTailers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.model.HostPort;
 import bindery.released.AnswerTimeNormalizer;
@@ -470,15 +470,13 @@ final class ReleasedDataTest {
     try (ServerList servers = new ServerList(api);
         ServerList auxiliaryServers = new ServerList(api)) {
       LeaseFileTailer tailer =
-          KeaTailerFactory.create(
+          KeaTailers.create(
               options,
               new KeaConfigMonitor(
                   Optional.empty(), Optional.empty(), List.of(), Map.of(), Scheduler.system()),
-              false,
               servers,
               auxiliaryServers,
               messages::add,
-              links -> {},
               FeederEnvironment.system());
       CompletableFuture<Void> finished =
           CompletableFuture.runAsync(
@@ -491,7 +489,7 @@ final class ReleasedDataTest {
               },
               TestThreads.NEW_THREAD);
       await().untilAsserted(() -> until.accept(messages));
-      tailer.stop();
+      tailer.runtime().stop();
       finished.get(1, TimeUnit.MINUTES);
     }
     return messages;

@@ -12,7 +12,6 @@ import bindery.base.BackgroundRunner;
 import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
 import bindery.cli.CommandRun;
-import bindery.feeder.AckListener;
 import bindery.feeder.CopyImport;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
@@ -20,14 +19,19 @@ import bindery.feeder.FeederEnvironment;
 import bindery.feeder.FeederId;
 import bindery.feeder.FeederLifecycle;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.FeederRuntime;
 import bindery.feeder.FindingSender;
-import bindery.feeder.SourceWatcher;
+import bindery.feeder.TestRuntimes;
 import bindery.feeder.tail.LeaseFileTailer;
+import bindery.feeder.tail.LeaseJournal;
 import bindery.feeder.tail.TailerOptions;
-import bindery.kea.KeaTailerFactory;
+import bindery.kea.KeaCsvFeeder;
+import bindery.kea.KeaTailers;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.csv.KeaCsvRows;
+import bindery.kea.csv.KeaLeaseJournal;
+import bindery.kea.lease.RelayVariables;
 import bindery.model.HostPort;
 import bindery.tls.CapturedLog;
 import bindery.v1.CheckFeederRequest;
@@ -43,7 +47,6 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -102,6 +105,7 @@ final class RunningFeederTest {
     final List<String> output = new CopyOnWriteArrayList<>();
     final LeaseFileTailer tailer;
     final FutureTask<Boolean> run;
+    volatile boolean isFileConfirmed;
 
     Feeder(String name, Path leases, int subnet) throws IOException {
       Path config =
@@ -109,23 +113,51 @@ final class RunningFeederTest {
               Path.of(leases + ".conf"),
               "{\"Dhcp6\": {\"subnet6\": [{\"id\": %2$d, \"subnet\": \"2001:db8:%1$d:%2$d::/64\"}]}}"
                   .formatted(network, subnet));
-      tailer =
-          KeaTailerFactory.create(
-              new TailerOptions(
-                  source,
-                  name,
-                  leases,
-                  true,
-                  Duration.ofMillis(50),
-                  Optional.of(Path.of(leases + ".position")),
-                  TIMEOUT),
+      TailerOptions options =
+          new TailerOptions(
+              source,
+              name,
+              leases,
+              true,
+              Duration.ofMillis(50),
+              Optional.of(Path.of(leases + ".position")),
+              TIMEOUT);
+      KeaCsvFeeder kea =
+          KeaTailers.feeder(
+              options,
               new KeaConfigMonitor(
                   Optional.empty(), Optional.of(config), List.of(), Map.of(), Scheduler.system()),
-              false,
+              output::add,
+              FeederEnvironment.system());
+      // As if a running Kea had named the file on its control socket.
+      LeaseFileTailer.ServerAdapter confirming =
+          new LeaseFileTailer.ServerAdapter() {
+            @Override
+            public String type() {
+              return kea.type();
+            }
+
+            @Override
+            public void start(LeaseFileTailer started) {
+              kea.start(started);
+            }
+
+            @Override
+            public boolean isFileConfirmed() {
+              return isFileConfirmed;
+            }
+          };
+      LeaseJournal journal =
+          new KeaLeaseJournal(
+              leases, options.pollInterval(), () -> RelayVariables.NONE, System::nanoTime);
+      tailer =
+          new LeaseFileTailer(
+              options,
+              journal,
+              confirming,
               servers,
               servers,
               output::add,
-              links -> {},
               FeederEnvironment.system());
       run =
           new FutureTask<>(
@@ -147,7 +179,7 @@ final class RunningFeederTest {
     }
 
     void stop() throws Exception {
-      tailer.stop();
+      tailer.runtime().stop();
       assertThat(run.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
     }
   }
@@ -360,18 +392,15 @@ final class RunningFeederTest {
 
   @Test
   void displacedFeeder_waitsAlthoughItHasNothingToSend() throws Exception {
-    FeederChecker checker = FeederChecker.of(servers, TIMEOUT);
-    FeederNameGuard guard =
-        new FeederNameGuard(checker, source, "live", Path.of("state"), FeederEnvironment.system());
     Scheduler firstEpoch = TestSchedulers.withClocks(() -> 1, System::nanoTime);
-    FeederLifecycle lifecycle =
-        new FeederLifecycle(servers, FeedOptions.DEFAULT.withScheduler(firstEpoch), guard);
-    SourceWatcher watcher =
-        new SourceWatcher(checker, lifecycle, InstantSource.system(), time -> true, ids -> {});
-    try (BackgroundRunner runner = new BackgroundRunner("idle-feeder")) {
+    try (FeederRuntime runtime = TestRuntimes.create(source, "live", servers, firstEpoch);
+        BackgroundRunner runner = new BackgroundRunner("idle-feeder")) {
+      FeederNameGuard guard = runtime.guard();
       var unused =
           runner.schedule(
-              "feed", Duration.ZERO, () -> lifecycle.run(new IdleFeeder(), OptionalLong.empty()));
+              "feed",
+              Duration.ZERO,
+              () -> runtime.lifecycle().run(new IdleFeeder(), OptionalLong.empty()));
       await().atMost(TIMEOUT).until(guard::holdsName);
       FeederId serving =
           new FeederId(
@@ -383,7 +412,7 @@ final class RunningFeederTest {
 
       try (FeedStream taken =
           FeedStream.open(servers, serving, FeedOptions.DEFAULT.asService(), acked -> {})) {
-        var unusedDelay = watcher.poll();
+        runtime.watchSource(time -> true);
 
         await().atMost(TIMEOUT).until(guard::isWaiting);
         assertThat(check().getSession()).isEqualTo(taken.opened().getSession());
@@ -394,15 +423,6 @@ final class RunningFeederTest {
 
   /** Sends nothing, like {@code kea-ha} while Kea is down. */
   private static final class IdleFeeder implements FeederLifecycle.Feeder {
-    @Override
-    public boolean isStopping() {
-      return Thread.currentThread().isInterrupted();
-    }
-
-    @Override
-    public AckListener beforeSession(boolean isResuming) {
-      return acked -> {};
-    }
 
     @Override
     public void feed(FeedStream stream, boolean isResuming)
@@ -413,7 +433,7 @@ final class RunningFeederTest {
           .until(
               () -> {
                 stream.throwIfFailed();
-                return isStopping();
+                return Thread.currentThread().isInterrupted();
               });
     }
 
@@ -457,7 +477,7 @@ final class RunningFeederTest {
     Path quiet = leaseFile("quiet", 2);
     Files.setLastModifiedTime(quiet, FileTime.from(Instant.now().minusSeconds(600)));
     Feeder feeder = new Feeder("live", quiet, 1).awaitOutput("resynced", 1);
-    feeder.tailer.confirmFileWith(() -> true);
+    feeder.isFileConfirmed = true;
     Path foreign = leaseFile("foreign", 3);
     grant(foreign, 4, Instant.now());
 

@@ -2,115 +2,169 @@ package bindery.feeder;
 
 import bindery.apiclient.ApiException;
 import bindery.feeder.FeedEntry.Ignored;
+import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntry.Skipped;
 import bindery.feeder.FeedEntry.Update;
-import bindery.feeder.FeedTracker.EntryLocation;
-import bindery.v1.Alive;
 import bindery.v1.BeginSync;
 import bindery.v1.EndSync;
 import bindery.v1.Item;
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes feed entries and resync boundaries to a {@link FeedStream}, and registers each with a
- * {@link FeedTracker}. Not thread-safe.
+ * Writes the entries of a file and the boundaries of its resyncs to one stream. It counts their
+ * outcomes, and keeps the acknowledged position in the file. An entry that produces no item is
+ * acknowledged with the preceding entry. One thread writes.
  */
 public final class FeedEntryWriter {
-  private final FeedStream stream;
-  private final FeedTracker tracker;
+  private final ItemTracker items;
+  private final EntryCounter counter;
 
-  /** The stream must deliver its acknowledgements to the tracker. */
-  public FeedEntryWriter(FeedStream stream, FeedTracker tracker) {
-    this.stream = stream;
-    this.tracker = tracker;
+  @GuardedBy("this") private Optional<FilePosition> ackedPosition = Optional.empty();
+
+  @GuardedBy("this") private @Nullable SentEntry lastInFlight;
+
+  /**
+   * The location of an entry.
+   *
+   * @param fileNumber see {@code LeaseJournal.Tail.fileNumber}
+   * @param endPosition the position after the entry; empty if positions are not tracked
+   */
+  public record EntryLocation(long fileNumber, Optional<FilePosition> endPosition) {
+    /** Used for input that is not tailed. */
+    public static final EntryLocation NONE = new EntryLocation(0, Optional.empty());
+  }
+
+  public FeedEntryWriter(ItemTracker items, EntryCounter counter) {
+    this.items = items;
+    this.counter = counter;
   }
 
   /**
    * Writes an entry, blocking while the stream's window is full.
    *
    * @return the error if the entry is malformed or too large, otherwise null
-   * @throws ApiException see {@link FeedStream#put}
+   * @throws ApiException if the stream has failed permanently
    */
   public @Nullable Malformed put(FeedEntry entry, EntryLocation location)
       throws ApiException, InterruptedException {
-    var unusedSent = sendFollowUps();
-    if (entry instanceof Ignored ignored) {
-      tracker.recordIgnored(ignored, location);
-      return null;
-    }
-    if (entry instanceof Skipped skipped) {
-      tracker.recordSkipped(skipped, location);
-      return null;
-    }
+    items.sendFollowUps();
+    Malformed error = null;
     if (entry instanceof Update update) {
-      Item item = toItem(update);
+      Item item = Item.newBuilder().setExchange(update.exchange()).build();
       int bytes = item.getSerializedSize();
       if (bytes <= FeedStream.ITEM_BYTES_MAX) {
-        tracker.trackEntry(update, bytes, location);
-        var unused = stream.put(item);
+        counter.recordSent(update.lines());
+        items.put(item, track(update, location));
         return null;
       }
-      return recordMalformed(
+      error =
           new Malformed(
               update.lines(),
-              FeedTracker.firstLease(update),
+              EntryCounter.firstLease(update.exchange()),
               "the lease update is too large: %s bytes (expected at most %s)"
-                  .formatted(bytes, FeedStream.ITEM_BYTES_MAX)),
-          location);
+                  .formatted(bytes, FeedStream.ITEM_BYTES_MAX));
+    } else if (entry instanceof Ignored ignored) {
+      counter.recordIgnored(ignored);
+    } else if (entry instanceof Skipped skipped) {
+      counter.recordSkipped(skipped);
+    } else {
+      error = (Malformed) entry;
     }
-    return recordMalformed((Malformed) entry, location);
-  }
-
-  static Item toItem(Update update) {
-    return Item.newBuilder().setExchange(update.exchange()).build();
-  }
-
-  /**
-   * Sends the pending probes and markers that fit in the window. Call it until none remain before
-   * ending a resync.
-   *
-   * @return whether any were sent
-   */
-  public boolean sendFollowUps() throws ApiException, InterruptedException {
-    boolean hasSent = false;
-    Optional<Item> next = tracker.takeFollowUp();
-    while (next.isPresent()) {
-      hasSent = true;
-      var unused = stream.put(next.get());
-      next = tracker.takeFollowUp();
+    if (error != null) {
+      counter.recordMalformed(error.lines());
     }
-    return hasSent;
+    location.endPosition().ifPresent(this::advanceTo);
+    return error;
   }
 
-  private Malformed recordMalformed(Malformed malformed, EntryLocation location) {
-    tracker.recordMalformed(malformed.lines(), location);
-    return malformed;
+  private synchronized SentEntry track(Update update, EntryLocation location) {
+    lastInFlight = new SentEntry(update, location);
+    return lastInFlight;
   }
 
-  /** Begins a resync; for {@code share}, see {@link FeedStream#reportSyncProgress}. */
+  /** Acknowledges this position together with the entries that are in flight. */
+  public synchronized void advanceTo(FilePosition position) {
+    if (lastInFlight == null) {
+      ackedPosition = Optional.of(position);
+    } else {
+      lastInFlight.endPosition = Optional.of(position);
+    }
+  }
+
+  private synchronized void onAcknowledged(SentEntry entry) {
+    if (entry.endPosition.isPresent()) {
+      ackedPosition = entry.endPosition;
+    }
+    if (entry == lastInFlight) {
+      lastInFlight = null;
+    }
+  }
+
+  /** Returns the position after the last acknowledged entry, if any. */
+  public synchronized Optional<FilePosition> ackedPosition() {
+    return ackedPosition;
+  }
+
+  /** Begins a resync; for {@code share}, see {@link ItemStream#reportSyncProgress}. */
   public void beginSync(Supplier<OptionalDouble> share) throws ApiException, InterruptedException {
-    stream.reportSyncProgress(share);
-    tracker.beginSync();
-    put(Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)).build());
+    items.stream().reportSyncProgress(share);
+    items.dropFollowUps();
+    putBoundary(Item.newBuilder().setBeginSync(BeginSync.newBuilder().setReplaysJournal(true)));
   }
 
   /** Ends the resync. An incomplete one removes nothing. */
   public void endSync(boolean isComplete) throws ApiException, InterruptedException {
-    stream.reportSyncProgress(OptionalDouble::empty);
-    put(Item.newBuilder().setEndSync(EndSync.newBuilder().setIncomplete(!isComplete)).build());
+    items.stream().reportSyncProgress(OptionalDouble::empty);
+    putBoundary(Item.newBuilder().setEndSync(EndSync.newBuilder().setIncomplete(!isComplete)));
   }
 
-  public void sendHeartbeat() throws ApiException, InterruptedException {
-    put(Item.newBuilder().setAlive(Alive.getDefaultInstance()).build());
+  private void putBoundary(Item.Builder item) throws ApiException, InterruptedException {
+    items.put(
+        item.build(),
+        outcome -> {
+          if (outcome.isRejected()) {
+            counter.recordRejected(LineRange.NONE, "", outcome.reason());
+          }
+        });
   }
 
-  /** Sends an item that is no lease update. */
-  public void put(Item item) throws ApiException, InterruptedException {
-    tracker.trackControlItem();
-    var unused = stream.put(item);
+  private final class SentEntry implements ItemTracker.Receiver {
+    private final Update update;
+    private final long fileNumber;
+    private Optional<FilePosition> endPosition; // guarded by the writer
+
+    SentEntry(Update update, EntryLocation location) {
+      this.update = update;
+      fileNumber = location.fileNumber();
+      endPosition = location.endPosition();
+    }
+
+    @Override
+    public boolean needsFollowUps() {
+      return true;
+    }
+
+    @Override
+    public void onAcknowledged(String warning) {
+      if (!warning.isEmpty()) {
+        counter.recordWarning(update.lines(), warning);
+      }
+      FeedEntryWriter.this.onAcknowledged(this);
+    }
+
+    @Override
+    public void onOutcome(ItemOutcome outcome) {
+      counter.recordOutcome(update, fileNumber, outcome);
+    }
+
+    @Override
+    public void onLost() {
+      counter.recordLost(update.lines());
+    }
   }
 }

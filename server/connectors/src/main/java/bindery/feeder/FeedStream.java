@@ -46,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * order of the calls to {@link #put}. The caller closes the stream, which leaves the server list
  * open.
  */
-public final class FeedStream implements AutoCloseable {
+public final class FeedStream implements ItemStream, AutoCloseable {
   public static final int ITEM_BYTES_MAX = UpdateLimits.BATCH_OF_ONE_BYTES_MAX - (1 << 10);
 
   private static final Logger LOG = LoggerFactory.getLogger(FeedStream.class);
@@ -186,6 +186,11 @@ public final class FeedStream implements AutoCloseable {
     }
   }
 
+  /** Returns the node that the stream uses, or tries to reach. */
+  public HostPort currentAddress() {
+    return servers.currentAddress();
+  }
+
   public FeederId feeder() {
     return feeder;
   }
@@ -197,14 +202,14 @@ public final class FeedStream implements AutoCloseable {
     return opened;
   }
 
-  /**
-   * Reports the progress of a resync with each batch from now on.
-   *
-   * @param share returns the share that has been read, 0..1, or empty if it is unknown or no resync
-   *     is running; called from any thread, and must not block
-   */
+  @Override
   public synchronized void reportSyncProgress(Supplier<OptionalDouble> share) {
     syncShare = share;
+  }
+
+  @Override
+  public synchronized long lagMillis() {
+    return (arrivalDelayMillis == null ? 0 : arrivalDelayMillis.getAsLong()) + oldestAgeMillis();
   }
 
   /**
@@ -259,7 +264,7 @@ public final class FeedStream implements AutoCloseable {
     return sequence.getAsLong();
   }
 
-  /** Like {@link #put}, but returns empty instead of blocking if the window is full. */
+  @Override
   public synchronized OptionalLong offer(Item item) throws ApiException {
     int size = FeedOutbox.sizeOf(item);
     throwIfFailed();
@@ -384,8 +389,7 @@ public final class FeedStream implements AutoCloseable {
       }
       syncShare.get().ifPresent(share -> batch.setSyncPermille((int) (1_000 * share)));
       if (arrivalDelayMillis != null) {
-        long lagMillis = arrivalDelayMillis.getAsLong() + buffer.oldestAgeMillis();
-        batch.setLagMillis((int) Math.min(Integer.MAX_VALUE, lagMillis));
+        batch.setLagMillis((int) Math.min(Integer.MAX_VALUE, lagMillis()));
       }
       current.send(FeedRequest.newBuilder().setBatch(batch).build());
     }

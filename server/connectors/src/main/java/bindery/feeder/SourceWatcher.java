@@ -49,7 +49,7 @@ public final class SourceWatcher {
    *     the feeder's leases are older than that, and is then called again at each poll
    * @param onLinksChanged receives the source's subnet ids that still belong to a link
    */
-  public SourceWatcher(
+  SourceWatcher(
       FeederChecker cluster,
       FeederLifecycle lifecycle,
       InstantSource clock,

@@ -1,8 +1,6 @@
 package bindery.kea;
 
-import bindery.apiclient.AdminClient;
-import bindery.feeder.HeartbeatInterval;
-import bindery.feeder.tail.LeaseFileTailer.BackgroundTask;
+import bindery.feeder.HeartbeatSender;
 import bindery.kea.config.KeaConfigMonitor;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,42 +8,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Polls Kea's control socket and triggers a heartbeat to the cluster whenever Kea responds. The
- * interval comes from {@link HeartbeatInterval}. Not thread-safe.
+ * Polls Kea's control socket and triggers a heartbeat to the cluster whenever Kea responds. Not
+ * thread-safe.
  */
-final class KeaLivenessProbe implements BackgroundTask {
+final class KeaLivenessProbe {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLivenessProbe.class);
   private final KeaConfigMonitor kea;
-  private final HeartbeatInterval interval;
-  private final Runnable sendHeartbeat;
+  private final HeartbeatSender heartbeats;
   private boolean isResponding = true;
 
-  KeaLivenessProbe(KeaConfigMonitor kea, AdminClient cluster, Runnable sendHeartbeat) {
+  KeaLivenessProbe(KeaConfigMonitor kea, HeartbeatSender heartbeats) {
     this.kea = kea;
-    interval = new HeartbeatInterval(cluster);
-    this.sendHeartbeat = sendHeartbeat;
+    this.heartbeats = heartbeats;
   }
 
-  @Override
-  public String name() {
-    return "kea-probe";
-  }
-
-  @Override
-  public boolean requestsHeartbeats() {
-    return true;
-  }
-
-  @Override
-  public Duration runOnce() throws InterruptedException {
+  /** Polls Kea once, and returns the delay until the next poll. */
+  Duration poll() throws InterruptedException {
     probe();
-    return interval.fetch();
+    return heartbeats.fetchInterval();
   }
 
   private void probe() throws InterruptedException {
     try {
       kea.checkStatus();
-      sendHeartbeat.run();
+      heartbeats.request();
       if (!isResponding) {
         LOG.warn(
             "event=kea_answers Kea responds on its control socket again; resuming heartbeats to the"

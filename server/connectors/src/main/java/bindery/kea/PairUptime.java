@@ -1,6 +1,6 @@
 package bindery.kea;
 
-import bindery.feeder.tail.ServerUptime;
+import bindery.feeder.ServerUptime;
 import bindery.kea.config.KeaConfigMonitor;
 import java.nio.file.Path;
 import java.time.Duration;

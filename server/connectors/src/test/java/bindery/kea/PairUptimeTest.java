@@ -3,7 +3,7 @@ package bindery.kea;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.TestSchedulers;
-import bindery.feeder.tail.ServerUptime;
+import bindery.feeder.ServerUptime;
 import bindery.kea.config.KeaConfigMonitor;
 import java.io.IOException;
 import java.nio.file.Files;

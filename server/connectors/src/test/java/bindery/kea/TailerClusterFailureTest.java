@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
-import bindery.feeder.FeedTracker;
+import bindery.feeder.ItemTracker;
 import bindery.kea.csv.KeaCsvRows;
 import bindery.kea.csv.KeaLeaseFileSimulator;
 import bindery.v1.Item;
@@ -64,7 +64,7 @@ final class TailerClusterFailureTest extends TailerTestBase {
     await().atMost(Duration.ofSeconds(20)).until(() -> cluster.exchanges() > 1);
     kea.append(KeaLeaseFileSimulator.grantRow(40_001, CLTT));
     assertThat(savedLine()).isEqualTo(2);
-    assertThat(cluster.exchanges()).isLessThan(FeedTracker.ITEMS_MAX + 2L);
+    assertThat(cluster.exchanges()).isLessThan(ItemTracker.ITEMS_MAX + 2L);
     cluster.resumeAcks();
 
     await().atMost(Duration.ofSeconds(30)).until(() -> cluster.activeLeases().size() == 20_003);

@@ -92,15 +92,13 @@ abstract class TailerTestBase {
     private RunningTailer(
         TailerOptions options, Optional<Path> controlSocket, Optional<Path> configuration) {
       tailer =
-          KeaTailerFactory.create(
+          KeaTailers.create(
               options,
               new KeaConfigMonitor(
                   controlSocket, configuration, List.of(), Map.of(), Scheduler.system()),
-              controlSocket.isPresent(),
               servers,
               adminServers,
               statusLines::add,
-              links -> {},
               FeederEnvironment.of(
                   TestSchedulers.withNanoTime(() -> System.nanoTime() + skippedNanos.get()),
                   Map.of()));
@@ -144,11 +142,11 @@ abstract class TailerTestBase {
     }
 
     void requestResync() {
-      tailer.requestResync();
+      tailer.reload();
     }
 
     void stop() {
-      tailer.stop();
+      tailer.runtime().stop();
       await().atMost(Duration.ofSeconds(20)).until(completion::isDone);
     }
 

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.Scheduler;
-import bindery.kea.ha.state.GapTracker;
-import bindery.kea.ha.state.HaMetrics;
+import bindery.feeder.GapTracker;
+import bindery.kea.ha.state.EpochFile;
+import bindery.kea.ha.state.GapFile;
 import bindery.released.Released;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,14 +31,14 @@ final class GapsKeptTest {
         .as("the epoch of a host whose clock was ahead")
         .isGreaterThan(System.currentTimeMillis());
 
-    GapTracker gaps =
-        new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system());
-
+    GapTracker gaps = new GapTracker(Scheduler.system());
+    GapFile file = GapFile.open(directory, gaps, Scheduler.system());
     GapTracker.Gap open = gaps.currentGap().orElseThrow();
     assertThat(open.since()).isAfter(Instant.EPOCH);
     assertThat(gap).isEqualTo("since " + open.since() + "\nreason " + open.reason() + "\n");
-    assertThat(gaps.nextEpoch(0)).isEqualTo(epoch + 1);
-    gaps.closeIfReconciled(gaps.causeCount());
+    assertThat(new EpochFile(directory).reserve(System.currentTimeMillis())).isEqualTo(epoch + 1);
+    gaps.closeIfRepaired(gaps.causeCount());
     await().until(() -> !Files.exists(directory.resolve("gap")));
+    file.close();
   }
 }

@@ -2,13 +2,18 @@ package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import bindery.feeder.CoverageState;
+import bindery.feeder.ItemOutcome;
+import bindery.feeder.OversizedClientMarker;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.DeliveryResult;
 import bindery.kea.ha.feed.PendingItems;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.reconcile.KeaReconciler;
 import bindery.kea.ha.server.KeaServer;
+import bindery.kea.ha.state.GapFile;
 import bindery.kea.ha.state.HaContext;
+import bindery.kea.ha.state.KeaClock;
 import bindery.kea.lease.RelayVariables;
 import bindery.log.v1.Group;
 import bindery.v1.Item;
@@ -38,6 +43,7 @@ final class SimulatedFeeder implements ClusterFeed {
   private final SimulatedPairTestBase pair;
   private final VirtualScheduler time;
   private final HaContext context;
+  private final GapFile gapFile;
   private final HaEngine engine;
   private final Group session;
   private long nextSequence = 1;
@@ -50,7 +56,15 @@ final class SimulatedFeeder implements ClusterFeed {
       throws IOException {
     this.pair = pair;
     time = pair.time;
-    context = HaContext.open(options, new PrometheusRegistry(), time, () -> variables);
+    context =
+        HaContext.create(
+            options,
+            CoverageState.create(this::trySend, pair.cluster::status, time),
+            new PrometheusRegistry(),
+            new KeaClock(time, time::nanoTime),
+            time,
+            () -> variables);
+    gapFile = GapFile.open(options.stateDirectory(), context.gaps(), time);
     session = pair.cluster.open(options.feeder());
     engine =
         HaEngine.create(
@@ -97,7 +111,7 @@ final class SimulatedFeeder implements ClusterFeed {
 
   void kill() {
     isKilled = true;
-    context.gaps().close();
+    gapFile.close();
   }
 
   HaEngine engine() {
@@ -134,8 +148,8 @@ final class SimulatedFeeder implements ClusterFeed {
   }
 
   private CompletableFuture<DeliveryResult> send(List<Item> items, boolean isFromKea) {
-    PendingItems entry =
-        new PendingItems(items, nextSequence, nextSequence + items.size() - 1, !isFromKea);
+    PendingItems entry = new PendingItems(items, /* needsFollowUps= */ false);
+    long first = nextSequence;
     Group.Builder group =
         session.toBuilder()
             .setFirstSequence(nextSequence)
@@ -148,24 +162,32 @@ final class SimulatedFeeder implements ClusterFeed {
         () -> {
           if (!isKilled) {
             List<ItemResult> results = pair.commit(group, items, isFromKea);
-            time.schedule(WAIT.toMillis(), () -> acknowledge(entry, results));
+            time.schedule(WAIT.toMillis(), () -> acknowledge(entry, first, items.size(), results));
           }
         });
     return entry.delivery;
   }
 
-  private void acknowledge(PendingItems entry, List<ItemResult> results) {
+  private void acknowledge(PendingItems entry, long first, int count, List<ItemResult> results) {
     inFlight--;
-    PendingItems.assignResults(List.of(entry), results);
-    entry.completeAsCommitted();
+    for (int i = 0; i < count; i++) {
+      long sequence = first + i;
+      ItemResult result =
+          results.stream()
+              .filter(each -> each.getSequence() == sequence)
+              .findAny()
+              .orElse(ItemResult.getDefaultInstance());
+      entry
+          .receiver(i)
+          .onOutcome(new ItemOutcome(result, false, OversizedClientMarker.isLimitExceeded(result)));
+    }
   }
 
   private boolean isFull() {
     return inFlight >= pair.limits.queued();
   }
 
-  @Override
-  public boolean trySend(Item item) {
+  private boolean trySend(Item item) {
     return !isFull() && !send(List.of(item), false).isDone();
   }
 

@@ -3,7 +3,7 @@ package bindery.kea.ha;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.kea.ha.options.TrackingLimits;
-import bindery.kea.ha.state.GapTracker;
+import bindery.kea.ha.state.GapFile;
 import bindery.tls.CapturedLog;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
@@ -43,7 +43,7 @@ final class TrackingLimitsTest extends SimulatedPairTestBase {
             .mapToObj(number -> lease(number, 0))
             .toArray(SimulatedLease[]::new);
     grant(leases);
-    try (CapturedLog log = new CapturedLog(GapTracker.class)) {
+    try (CapturedLog log = new CapturedLog(GapFile.class)) {
       reportDeleted(leases);
       assertLeases(leases);
       assertThat(log.lines()).anyMatch(line -> line.contains("wait to be compared with Kea"));

@@ -1,33 +1,23 @@
 package bindery.cli.feed;
 
-import bindery.apiclient.ApiException;
-import bindery.apiclient.ServerList;
 import bindery.base.ListenAddress;
 import bindery.base.VisibleText;
-import bindery.cli.api.ApiErrors;
 import bindery.command.BaseCommand;
-import bindery.command.CommandException;
-import bindery.command.ExitCode;
 import bindery.command.InvalidOptionsException;
 import bindery.command.Invocation;
 import bindery.command.LogArguments;
-import bindery.command.LongRunningCommand;
 import bindery.command.SystemdNotifier;
-import bindery.command.SystemdWatchdog;
 import bindery.feeder.FeederId;
-import bindery.kea.check.FindingReporter;
 import bindery.kea.check.HaPeerChecks;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
-import bindery.kea.ha.HaCheckFactory;
-import bindery.kea.ha.HaConnector;
+import bindery.kea.ha.HaStartupChecks;
+import bindery.kea.ha.KeaHaFeeder;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.logging.LogFormat;
 import bindery.model.HostPort;
-import java.io.Closeable;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -37,8 +27,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -68,9 +56,6 @@ import picocli.CommandLine.Option;
 public final class FeedKeaHaCommand extends BaseCommand {
   private static final Logger LOG = LoggerFactory.getLogger(FeedKeaHaCommand.class);
 
-  /** The shutdown timeout; longer than the connector waits for in-flight updates. */
-  private static final Duration STOP_TIMEOUT = HaConnector.CLOSE_TIMEOUT.plusSeconds(2);
-
   private final Invocation invocation;
 
   @Mixin private FeedArguments arguments = new FeedArguments();
@@ -94,13 +79,7 @@ public final class FeedKeaHaCommand extends BaseCommand {
               + " password from Kea. Anyone on the network can then read and change leases.")
   private boolean isInsecure;
 
-  @Option(
-      names = "--http",
-      paramLabel = "HOST:PORT",
-      description =
-          "Serves /metrics (for Prometheus), /status and /livez on this address, without"
-              + " authentication. Default: disabled.")
-  private @Nullable String http;
+  @Mixin private PagesArguments pages = new PagesArguments();
 
   @Option(
       names = "--listen",
@@ -184,9 +163,6 @@ public final class FeedKeaHaCommand extends BaseCommand {
 
   @Mixin private KeaSecurityArguments security = new KeaSecurityArguments();
 
-  // Null until it has started. It then reconciles anyway, so an earlier SIGHUP is not needed.
-  private volatile @Nullable HaConnector runningConnector;
-
   public FeedKeaHaCommand(Invocation invocation) {
     this.invocation = invocation;
   }
@@ -206,19 +182,27 @@ public final class FeedKeaHaCommand extends BaseCommand {
       throw usageError("Missing required option: '--kea=URL'");
     }
     HaOptions options = options();
-    Optional<InetSocketAddress> httpAddress = Optional.ofNullable(http).map(this::httpAddress);
+    Optional<InetSocketAddress> httpAddress = pages.address(commandLine());
     if (!options.listen().getAddress().isLoopbackAddress()) {
       LOG.warn(
           "event=kea_listener_remote --listen is not a loopback address; {}",
           HaOptions.REMOTE_RISK);
     }
-    CompletableFuture<Optional<ApiException>> termination = new CompletableFuture<>();
-    return LongRunningCommand.run(
-        () -> runConnector(options, httpAddress, termination),
-        () -> termination.complete(Optional.empty()),
-        () -> Optional.ofNullable(runningConnector).ifPresent(HaConnector::requestReconciliation),
-        STOP_TIMEOUT,
-        err());
+    return new LongRunningFeederRunner(
+            arguments.api(), httpAddress, invocation.environment(), err())
+        .run(
+            (servers, adminServers) -> {
+              KeaHaFeeder feeder = new KeaHaFeeder(options, servers, adminServers);
+              feeder.onListening(address -> reportReady(address, options.source()));
+              return feeder;
+            });
+  }
+
+  private void reportReady(InetSocketAddress address, String source) {
+    printMessage(
+        "listening for Kea on %s port %s; feeding source %s"
+            .formatted(address.getAddress().getHostAddress(), address.getPort(), source));
+    SystemdNotifier.of(invocation.environment()).notifyReady();
   }
 
   private int runCheck() throws InterruptedException {
@@ -229,14 +213,14 @@ public final class FeedKeaHaCommand extends BaseCommand {
     if (!problems.isEmpty()) {
       throw new InvalidOptionsException(commandLine(), problems);
     }
-    HaCheckFactory.tryCredentials(checks, securityForCheck(address));
+    HaStartupChecks.tryCredentials(checks, securityForCheck(address));
     Set<KeaRequirement> accepted = accepted();
     KeaConfigMonitor monitor =
         check.monitor(
             Optional.ofNullable(controlSocket),
             Optional.ofNullable(keaConfig),
             invocation.environment());
-    HaCheckFactory.describeUnreadLeaseFile(monitor.poll(), invocation.environment())
+    HaStartupChecks.describeUnreadLeaseFile(monitor.poll(), invocation.environment())
         .ifPresent(text -> printMessage("Note: " + VisibleText.of(text)));
     return check.run(commandLine(), monitor, checks, accepted);
   }
@@ -250,72 +234,6 @@ public final class FeedKeaHaCommand extends BaseCommand {
             problem ->
                 printMessage("Warning: the feeder cannot start with these options: " + problem));
     return problems.isEmpty() ? loaded : HaSecurity.INSECURE;
-  }
-
-  private Integer runConnector(
-      HaOptions options,
-      Optional<InetSocketAddress> httpAddress,
-      CompletableFuture<Optional<ApiException>> termination)
-      throws CommandException, IOException, InterruptedException, ExecutionException {
-    Optional<ApiException> failure;
-    try (ServerList servers = arguments.api().serversForService();
-        ServerList auxiliaryServers = arguments.api().serversForService();
-        HaConnector connector =
-            HaConnector.start(
-                options,
-                servers,
-                auxiliaryServers,
-                reason -> termination.complete(Optional.of(reason)));
-        FindingReporter findings = HaCheckFactory.create(options, connector, auxiliaryServers);
-        SystemdWatchdog watchdog = new SystemdWatchdog(connector::isResponding)) {
-      runningConnector = connector;
-      findings.start();
-      watchdog.start(invocation.environment());
-      Closeable pages = httpAddress.isEmpty() ? () -> {} : servePages(connector, httpAddress.get());
-      printMessage(
-          "listening for Kea on "
-              + connector.address().getAddress().getHostAddress()
-              + " port "
-              + connector.address().getPort()
-              + "; feeding source "
-              + options.source());
-
-      try (pages) {
-        SystemdNotifier.of(invocation.environment()).notifyReady();
-        failure = termination.get();
-      }
-    }
-    if (failure.isEmpty()) {
-      return ExitCode.OK.number();
-    }
-    throw new CommandException(
-        ApiErrors.of(failure.get()).exitCode(),
-        failure.get().getMessage()
-            + (failure.get().kind() == ApiException.Kind.FENCED
-                ? " (another feeder is running as source "
-                    + options.source()
-                    + ", feeder "
-                    + options.feeder()
-                    + "; stop one of them, or use a different --feeder)"
-                : ""),
-        failure.get());
-  }
-
-  private InetSocketAddress httpAddress(String text) {
-    try {
-      return ListenAddress.of(HostPort.parse(text));
-    } catch (IllegalArgumentException e) {
-      throw new InvalidOptionsException(commandLine(), List.of("--http: " + e.getMessage()));
-    }
-  }
-
-  private Closeable servePages(HaConnector connector, InetSocketAddress address)
-      throws IOException {
-    try {
-      return connector.servePages(address);
-    } catch (IOException e) {
-      throw new IOException("--http: cannot listen on " + http + ": " + e.getMessage(), e);
-    }
   }
 
   private HaOptions options() {

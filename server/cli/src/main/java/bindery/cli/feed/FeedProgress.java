@@ -1,8 +1,8 @@
 package bindery.cli.feed;
 
 import bindery.command.ProgressLine;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedInput;
-import bindery.feeder.FeedTracker;
 import bindery.feeder.ProgressEstimate;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -19,7 +19,7 @@ final class FeedProgress implements AutoCloseable {
 
   /** Creates a display, not yet started, for a feed that began at that {@link System#nanoTime}. */
   FeedProgress(
-      PrintWriter err, boolean terminal, FeedInput input, FeedTracker tracker, long startNanos) {
+      PrintWriter err, boolean terminal, FeedInput input, EntryCounter tracker, long startNanos) {
     this.input = input;
     this.terminal = terminal;
     estimate = new ProgressEstimate(startNanos);
@@ -36,7 +36,7 @@ final class FeedProgress implements AutoCloseable {
   }
 
   /** Called by one thread at a time. */
-  String format(FeedTracker.Counts counts, long nanos) {
+  String format(EntryCounter.Counts counts, long nanos) {
     long done = counts.read() - counts.waiting();
     OptionalDouble share = input.shareRead();
     if (share.isEmpty()) {

@@ -7,17 +7,17 @@ import bindery.cli.api.ApiArguments;
 import bindery.cli.api.ApiErrors;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
-import bindery.feeder.AckListener;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntryWriter;
+import bindery.feeder.FeedEntryWriter.EntryLocation;
 import bindery.feeder.FeedInput;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
-import bindery.feeder.FeedTracker;
-import bindery.feeder.FeedTracker.EntryLocation;
 import bindery.feeder.FeederId;
+import bindery.feeder.ItemTracker;
 import bindery.feeder.ProgressEstimate;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -35,9 +35,9 @@ final class FeedRunner {
   private final boolean isSync;
   private SyncPhase syncPhase = SyncPhase.OPEN;
   private String sweepSummary = "Resync finished.";
-  private volatile long revision; // of the last acknowledgement
   private final RejectedLines rejected = new RejectedLines();
-  private final FeedTracker tally = new FeedTracker(Scheduler.system(), rejected, rejected::warn);
+  private final EntryCounter tally = new EntryCounter(rejected, rejected::warn);
+  private final ItemTracker items = new ItemTracker(Scheduler.system());
   private final long startNanos = System.nanoTime();
 
   private enum SyncPhase {
@@ -81,18 +81,14 @@ final class FeedRunner {
   ExitCode run() throws CommandException, IOException, InterruptedException {
     FeedOptions options = FeedOptions.DEFAULT.withGiveUpAfter(api.timeout());
     try (ServerList servers = api.servers()) {
-      AckListener tallyListener = tally.begin();
-      AckListener listener =
-          items -> {
-            revision = items.revision();
-            tallyListener.committed(items);
-          };
       try (FeedStream stream =
-          FeedStream.open(servers, isSync ? feeder.asImport() : feeder, options, listener)) {
+          FeedStream.open(
+              servers, isSync ? feeder.asImport() : feeder, options, items.newListener())) {
+        items.attach(stream);
         feed(stream);
       }
       if (syncPhase == SyncPhase.COMPLETE) {
-        sweepSummary = new SweepSummary(servers, feeder).await(revision);
+        sweepSummary = new SweepSummary(servers, feeder).await(items.revision());
       }
     } catch (ApiException e) {
       throw toCommandException(e);
@@ -110,7 +106,7 @@ final class FeedRunner {
   private void feed(FeedStream stream) throws ApiException, IOException, InterruptedException {
     try (FeedProgress progress = new FeedProgress(err, terminal, input, tally, System.nanoTime())) {
       progress.start(ProgressEstimate.LOG_INTERVAL);
-      FeedEntryWriter feed = new FeedEntryWriter(stream, tally);
+      FeedEntryWriter feed = new FeedEntryWriter(items, tally);
       if (isSync) {
         feed.beginSync(input::shareRead);
       }
@@ -130,8 +126,10 @@ final class FeedRunner {
   private void finish(FeedStream stream, FeedEntryWriter feed, boolean isFullyRead)
       throws ApiException, InterruptedException {
     do {
+      stream.throwIfFailed();
+      items.sendFollowUps();
       stream.flush();
-    } while (feed.sendFollowUps());
+    } while (!items.isIdle());
     if (isSync) {
       boolean isComplete = isFullyRead && tally.isClean();
       boolean isBesideFeeder = stream.opened().getRemovesNothing();
@@ -185,7 +183,7 @@ final class FeedRunner {
   }
 
   private void printSummary() {
-    FeedTracker.Counts counts = tally.counts();
+    EntryCounter.Counts counts = tally.counts();
     rejected.lines().forEach(err::println);
     double seconds = (System.nanoTime() - startNanos) / 1e9;
     StringBuilder text = new StringBuilder();

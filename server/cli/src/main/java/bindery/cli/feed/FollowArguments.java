@@ -1,5 +1,7 @@
 package bindery.cli.feed;
 
+import bindery.cli.api.ApiArguments;
+import bindery.command.Invocation;
 import bindery.command.LogArguments;
 import bindery.feeder.FeederId;
 import bindery.feeder.tail.PositionFile;
@@ -40,6 +42,8 @@ final class FollowArguments {
               + " ${DEFAULT-VALUE}.")
   private Duration interval = Duration.ofMillis(200);
 
+  @Mixin private PagesArguments pages = new PagesArguments();
+
   @Mixin private LogArguments log = new LogArguments();
 
   LogFormat logFormat() {
@@ -56,7 +60,7 @@ final class FollowArguments {
     if (isFollowing) {
       return true;
     }
-    rejectIfGiven(command, "--position", "--interval", "--log-format");
+    rejectIfGiven(command, "--position", "--interval", "--http", "--log-format");
     rejectIfGiven(command, dependentOptions);
     return false;
   }
@@ -67,6 +71,11 @@ final class FollowArguments {
    */
   static String defaultFeederName(String command, boolean isFollowing) {
     return isFollowing ? command : command + "-once";
+  }
+
+  LongRunningFeederRunner newRunner(CommandLine command, ApiArguments api, Invocation invocation) {
+    return new LongRunningFeederRunner(
+        api, pages.address(command), invocation.environment(), command.getErr());
   }
 
   /** Returns the lease file of the saved position, if there is one. */

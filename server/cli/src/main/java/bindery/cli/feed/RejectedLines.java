@@ -1,7 +1,7 @@
 package bindery.cli.feed;
 
+import bindery.feeder.EntryCounter.RejectListener;
 import bindery.feeder.FeedEntry.LineRange;
-import bindery.feeder.FeedTracker.RejectListener;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -3,12 +3,10 @@ package bindery.cli.feed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.base.Scheduler;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FeedInput;
-import bindery.feeder.FeedTracker;
-import bindery.feeder.FeedTracker.EntryLocation;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
@@ -34,15 +32,15 @@ final class FeedProgressTest {
     }
   }
 
-  private static FeedTracker tally() {
-    return new FeedTracker(Scheduler.system(), new RejectedLines(), (lines, message) -> {});
+  private static EntryCounter tally() {
+    return new EntryCounter(new RejectedLines(), (lines, message) -> {});
   }
 
   @Test
   void progress_onTerminal_isDrawnAndErased() {
     StringWriter err = new StringWriter();
-    FeedTracker tally = tally();
-    tally.recordMalformed(LineRange.of("f", 1), EntryLocation.NONE);
+    EntryCounter tally = tally();
+    tally.recordMalformed(LineRange.of("f", 1));
     try (FeedProgress progress =
         new FeedProgress(
             new PrintWriter(err), true, new PartlyReadInput(1_000), tally, System.nanoTime())) {
@@ -69,8 +67,8 @@ final class FeedProgressTest {
   @Test
   void progress_longWithoutTerminal_isPrintedAsPlainLines() {
     StringWriter err = new StringWriter();
-    FeedTracker tally = tally();
-    tally.recordMalformed(LineRange.of("f", 1), EntryLocation.NONE);
+    EntryCounter tally = tally();
+    tally.recordMalformed(LineRange.of("f", 1));
     try (FeedProgress progress =
         new FeedProgress(
             new PrintWriter(err), false, new PartlyReadInput(1_000), tally, System.nanoTime())) {
@@ -83,8 +81,8 @@ final class FeedProgressTest {
 
   @Test
   void format_inputOfUnknownSize_hasNoBar() {
-    FeedTracker tally = tally();
-    tally.recordMalformed(LineRange.of("-", 1), EntryLocation.NONE);
+    EntryCounter tally = tally();
+    tally.recordMalformed(LineRange.of("-", 1));
     try (FeedProgress progress =
         new FeedProgress(
             new PrintWriter(new StringWriter()), true, new PartlyReadInput(0), tally, 0)) {

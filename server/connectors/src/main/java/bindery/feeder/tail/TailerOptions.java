@@ -39,6 +39,11 @@ public record TailerOptions(
     }
   }
 
+  /** Returns a further state file beside the position file; empty if no position is saved. */
+  public Optional<Path> stateFile(String extension) {
+    return positionFile.map(position -> Path.of(position + "." + extension));
+  }
+
   SavedPosition.Owner positionOwner(Path leaseFile) {
     return new SavedPosition.Owner(
         source, feeder, leaseFile.toAbsolutePath().normalize().toString());

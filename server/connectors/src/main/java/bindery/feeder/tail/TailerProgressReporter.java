@@ -1,14 +1,13 @@
 package bindery.feeder.tail;
 
-import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.base.Plural;
-import bindery.feeder.FeedTracker;
+import bindery.feeder.EntryCounter;
+import bindery.feeder.FeederRuntime;
 import bindery.feeder.ProgressEstimate;
 import bindery.v1.StatusResponse;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,11 +25,11 @@ final class TailerProgressReporter {
   private static final Duration REPORT_INTERVAL = Duration.ofMinutes(1);
   private static final Duration WARN_INTERVAL = Duration.ofMinutes(10);
 
-  private final FeedTracker tracker;
+  private final FeederRuntime runtime;
+  private final EntryCounter counter;
   private final TailerState state;
-  private final AdminClient cluster;
   private final Consumer<String> reporter;
-  private final LongSupplier nanoClock;
+
   private String lastReport = "";
   private long reportedNanos;
   private boolean isStalled;
@@ -41,24 +40,20 @@ final class TailerProgressReporter {
   private long estimatedNanos;
 
   TailerProgressReporter(
-      FeedTracker tracker,
-      TailerState state,
-      AdminClient cluster,
-      Consumer<String> reporter,
-      LongSupplier nanoClock) {
-    this.tracker = tracker;
+      FeederRuntime runtime, EntryCounter counter, TailerState state, Consumer<String> reporter) {
+    this.runtime = runtime;
+    this.counter = counter;
     this.state = state;
-    this.cluster = cluster;
     this.reporter = reporter;
-    this.nanoClock = nanoClock;
-    reportedNanos = nanoClock.getAsLong();
+    reportedNanos = runtime.scheduler().nanoTime();
     diagnosedNanos = reportedNanos;
   }
 
   /** Reports whatever is due. During a stall, queries the cluster for the cause. */
   void check() throws InterruptedException {
-    long now = nanoClock.getAsLong();
-    long seconds = Math.max(tracker.waitingSeconds(), state.waitingSeconds());
+    long now = runtime.scheduler().nanoTime();
+    long seconds =
+        Math.max(runtime.items().waitingSeconds(), runtime.stopSignal().waitingSeconds());
     if (seconds < STALL_TIME.toSeconds()) {
       if (isStalled) {
         LOG.info("event=feed_goes_on the cluster acknowledges lease updates again");
@@ -84,32 +79,33 @@ final class TailerProgressReporter {
     if (start == null) {
       return;
     }
-    if (estimatedResync != state.resyncs()) {
-      estimatedResync = state.resyncs();
+    long number = runtime.coverage().resyncs().count();
+    if (estimatedResync != number) {
+      estimatedResync = number;
       estimate = new ProgressEstimate(now);
       estimatedNanos = now;
     } else if (now - estimatedNanos >= ProgressEstimate.LOG_INTERVAL.toNanos() && !isStalled) {
       estimatedNanos = now;
-      long lines = tracker.counts().read() - start.linesBefore();
+      long lines = counter.counts().read() - start.linesBefore();
       reporter.accept("resync progress: " + estimate.update(now, lines, state.resyncShare()));
     }
   }
 
   String statusLine() {
-    return tracker.counts().summary()
+    return counter.counts().summary()
         + ", behind by "
         + Plural.of(state.unreadBytes(), "byte")
         + ", gaps "
-        + state.gaps()
+        + runtime.coverage().gaps().causeCount()
         + ", resyncs "
-        + state.resyncs();
+        + runtime.coverage().resyncs().count();
   }
 
   private void diagnoseWait(long seconds) throws InterruptedException {
-    boolean isPreparing = state.isPreparing();
+    boolean isPreparing = runtime.stopSignal().isPreparing();
     String reason;
     try {
-      StatusResponse status = cluster.status();
+      StatusResponse status = runtime.admin().status();
       if (isPreparing && !status.getLeader().isEmpty()) {
         reportPreparing();
         return;

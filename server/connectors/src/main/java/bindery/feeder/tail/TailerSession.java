@@ -3,17 +3,20 @@ package bindery.feeder.tail;
 import bindery.apiclient.ApiException;
 import bindery.base.Backoff;
 import bindery.base.Scheduler;
+import bindery.feeder.ConfirmationSender;
+import bindery.feeder.CoverageState;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.Malformed;
 import bindery.feeder.FeedEntryWriter;
+import bindery.feeder.FeedEntryWriter.EntryLocation;
 import bindery.feeder.FeedStream;
-import bindery.feeder.FeedTracker;
-import bindery.feeder.FeedTracker.AckedProgress;
-import bindery.feeder.FeedTracker.EntryLocation;
+import bindery.feeder.FeederRuntime;
 import bindery.feeder.FilePosition;
+import bindery.feeder.ItemTracker;
+import bindery.feeder.StopSignal;
 import bindery.v1.Alive;
-import bindery.v1.Item;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +25,6 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -64,7 +66,10 @@ final class TailerSession {
   private final FeedStream stream;
   private final FeedEntryWriter writer;
   private final BooleanSupplier confirmsWithHeartbeats;
-  private final FeedTracker tracker;
+  private final ItemTracker items;
+  private final EntryCounter counter;
+  private final CoverageState coverage;
+  private final StopSignal stopSignal;
   private final FailedRowTracker failedRows;
   private final TailerState state;
   private final Consumer<String> reporter;
@@ -73,7 +78,7 @@ final class TailerSession {
   private final Optional<PositionFile> positionFile;
   private final Scheduler scheduler;
   private final TailerDelay delay;
-  private final TailerCoverage coverage;
+  private final EndOfFileTracker endOfFile;
 
   private Phase phase = Phase.READING;
   private LeaseJournal.@Nullable Tail tail; // null while the file is closed
@@ -88,6 +93,7 @@ final class TailerSession {
   private boolean isCleanedUp; // the server has cleaned up that file, which causes the next resync
 
   private Optional<SavedPosition> saved = Optional.empty(); // by this session, since its resync
+  private long resumedSequence; // what the cluster had acknowledged before this session
   private long savedNanos;
   private long attemptedSession; // the session at the last attempt to save
 
@@ -109,52 +115,49 @@ final class TailerSession {
    * @param reporter receives status lines for the operator
    * @param confirmsWithHeartbeats whether each confirmation needs a heartbeat, because the cluster
    *     expects them and no task probes the server
-   * @param uptime see {@link LeaseFileTailer#limitConfirmationsTo}
    * @param lossCheck receives the last row before a gap, and ends the session if the file has lost
    *     it
-   * @param lossListener receives other evidence of lost leases, and ends the session
    */
   record Context(
+      FeederRuntime runtime,
       TailerOptions options,
       TailerInput input,
-      FeedTracker tracker,
+      EntryCounter counter,
       FailedRowTracker failedRows,
       TailerState state,
       Optional<PositionFile> positionFile,
       Consumer<String> reporter,
-      Scheduler scheduler,
       BooleanSupplier confirmsWithHeartbeats,
-      Supplier<Optional<ServerUptime>> uptime,
-      Consumer<FilePosition> lossCheck,
-      Consumer<String> lossListener) {}
+      Consumer<FilePosition> lossCheck) {}
 
   TailerSession(Context context, FeedStream stream) {
+    FeederRuntime runtime = context.runtime();
+    scheduler = runtime.scheduler();
+    items = runtime.items();
+    coverage = runtime.coverage();
+    stopSignal = runtime.stopSignal();
+    lossListener = runtime.lifecycle()::holdLostLeases;
     options = context.options();
     input = context.input();
-    tracker = context.tracker();
+    counter = context.counter();
     failedRows = context.failedRows();
     state = context.state();
     positionFile = context.positionFile();
     reporter = context.reporter();
+    confirmsWithHeartbeats = context.confirmsWithHeartbeats();
     lossCheck = context.lossCheck();
-    lossListener = context.lossListener();
-    scheduler = context.scheduler();
     delay = new TailerDelay(scheduler, scheduler::nanoTime);
     savedNanos = scheduler.nanoTime() - SAVE_INTERVAL_NANOS;
-    writer = new FeedEntryWriter(stream, tracker);
-    coverage = new TailerCoverage(scheduler, options.pollInterval(), context.uptime());
+    writer = new FeedEntryWriter(items, counter);
+    endOfFile = new EndOfFileTracker(scheduler);
     this.stream = stream;
-    confirmsWithHeartbeats = context.confirmsWithHeartbeats();
   }
 
   /** Makes history unknown from that time until now. Call it before {@link #run}. */
-  void reportGap(Instant since) throws ApiException, InterruptedException {
-    writer.put(
-        Item.newBuilder()
-            .setAlive(Alive.newBuilder().setMissingSince(since.getEpochSecond()))
-            .build());
+  void reportGap(Instant since) {
+    coverage.heartbeats().send(Alive.newBuilder().setMissingSince(since.getEpochSecond()).build());
     // The rest of the gap, up to the resync, is the time that no session has confirmed.
-    writer.sendHeartbeat();
+    coverage.heartbeats().send(Alive.getDefaultInstance());
   }
 
   /**
@@ -170,21 +173,26 @@ final class TailerSession {
       if (from.isPresent()) {
         resumeFrom(from.get());
       }
-      while (!state.isStopping()) {
+      while (!stopSignal.isStopping()) {
         stream.throwIfFailed();
         step();
       }
-      drainAndSave();
+      items.drain(DRAIN_TIMEOUT);
+      save();
     } finally {
+      state.setCaughtUp(false);
       closeTail();
     }
   }
 
   private void resumeFrom(SavedPosition from) {
+    writer.advanceTo(from.position());
+    resumedSequence = from.sequence();
+    coverage.confirmations().resume(scheduler.instant());
     try {
       tail = input.journal().resume(from.position());
       hasFailedRow = !from.isSwept();
-      rejectedBefore = tracker.counts().rejected();
+      rejectedBefore = counter.counts().rejected();
       enter(Phase.TAILING);
       save();
       reporter.accept(
@@ -209,7 +217,7 @@ final class TailerSession {
 
   /** Returns true if no row was malformed or rejected since the last resync began. */
   private boolean isComplete() {
-    return !hasFailedRow && tracker.counts().rejected() == rejectedBefore;
+    return !hasFailedRow && counter.counts().rejected() == rejectedBefore;
   }
 
   private void step() throws ApiException, InterruptedException {
@@ -221,9 +229,8 @@ final class TailerSession {
         }
         return;
       }
-      var unused = writer.sendFollowUps();
-      if (tracker.hasCapacity() && state.takeHeartbeatRequest()) {
-        writer.sendHeartbeat();
+      items.sendFollowUps();
+      if (items.hasCapacity() && coverage.heartbeats().sendIfDue(Alive.getDefaultInstance())) {
         hasSentHeartbeat = true;
       }
       if (phase == Phase.READING || phase == Phase.TAILING) {
@@ -237,7 +244,7 @@ final class TailerSession {
         saveIfDue();
       }
     } catch (GapException | IOException e) {
-      if (!state.isStopping()) {
+      if (!stopSignal.isStopping()) {
         Optional<FilePosition> lastRead = tail == null ? Optional.empty() : tail.position();
         onGap(e);
         lastRead.ifPresent(lossCheck);
@@ -247,11 +254,11 @@ final class TailerSession {
 
   private void beginResync() throws IOException, ApiException, InterruptedException {
     // Drain first, so that rejects from before the gap do not count against the new resync.
-    if (tracker.hasInFlight()) {
-      tracker.awaitProgress(options.pollInterval().toMillis());
+    if (items.hasInFlight()) {
+      items.awaitProgress(options.pollInterval().toMillis());
       return;
     }
-    state.sleep(resyncDelay);
+    stopSignal.sleep(resyncDelay);
     Duration previousDelay = resyncDelay;
     // reset when a resync finishes
     resyncDelay =
@@ -268,18 +275,21 @@ final class TailerSession {
           "event=lease_file_missing {}: the lease file does not exist; waiting for it"
               + " to be created; check the path and that the DHCP server is running",
           input.file());
-      state.sleep(options.pollInterval());
+      stopSignal.sleep(options.pollInterval());
       return;
     }
-    coverage.onResyncBegun();
+    endOfFile.onResyncBegun();
+    // Rows can be missed between the closing of the file and its opening, also without a gap.
+    coverage.confirmations().stop();
+    coverage.resyncs().begin();
     deleteSavedPosition();
     hasFailedRow = false;
-    rejectedBefore = tracker.counts().rejected();
+    rejectedBefore = counter.counts().rejected();
     failedRows.beginResync(isCleanedUp);
     isCleanedUp = false;
     failedFileNumber = 0;
     enter(Phase.READING);
-    state.beginResync(initialBytes, tracker.counts().read());
+    state.beginResync(initialBytes, counter.counts().read());
     reporter.accept("starting a full resync of " + input.file());
     if (marksResyncs()) {
       writer.beginSync(state::resyncShare);
@@ -299,22 +309,22 @@ final class TailerSession {
   private void read(LeaseJournal.Tail current)
       throws IOException, GapException, ApiException, InterruptedException {
     for (int i = 0; i < ROWS_PER_STEP; i++) {
-      if (!tracker.hasCapacity()) {
+      if (!items.hasCapacity()) {
         current.pollIfDue();
-        tracker.awaitProgress(options.pollInterval().toMillis());
+        items.awaitProgress(options.pollInterval().toMillis());
         return;
       }
-      coverage.beforeRead();
+      endOfFile.beforeRead();
       FeedEntry entry = current.next();
       if (entry == null) {
         delay.recordEndOfFile();
-        coverage.onEndOfFile();
+        endOfFile.onEndOfFile();
       } else {
         delay.record(entry);
         feedEntry(
             isSkippedByGuest(entry)
                 ? new Ignored(entry.lines(), "replaced row")
-                : coverage.withEndTimes(entry),
+                : endOfFile.withEndTimes(entry),
             new EntryLocation(current.fileNumber(), current.position()));
       }
       if (phase == Phase.READING
@@ -331,10 +341,10 @@ final class TailerSession {
         if (phase == Phase.TAILING && Files.exists(input.file()) && state.takeResyncRequest()) {
           closeTail();
         } else if (phase == Phase.TAILING) {
-          sendCoverage(current);
+          confirmIfDue(current);
           resyncIfWorthwhile(current);
         }
-        state.sleep(options.pollInterval());
+        stopSignal.sleep(options.pollInterval());
         return;
       }
     }
@@ -354,22 +364,21 @@ final class TailerSession {
         && !update.exchange().getCurrent();
   }
 
-  private void sendCoverage(LeaseJournal.Tail current) throws ApiException, InterruptedException {
+  private void confirmIfDue(LeaseJournal.Tail current) {
     if (current.missingFor().compareTo(options.pollInterval()) > 0) {
       return;
     }
-    Optional<Item> due = Optional.empty();
+    ConfirmationSender confirmations = coverage.confirmations();
+    boolean isSent = false;
     if (options.isAuthoritative() && isComplete()) {
-      due = coverage.takeDue();
+      // For one poll interval, the rows of a new file can go unnoticed.
+      isSent = endOfFile.confirmIfDue(time -> confirmations.confirm(time, options.pollInterval()));
     } else if (!hasSentHeartbeat && stream.isClockSampleDue(scheduler.nanoTime())) {
       // Heartbeats carry the clock too, and would stop confirming history after this item.
-      due = coverage.takeEmptyDue();
+      isSent = endOfFile.confirmIfDue(confirmations::confirmNothing);
     }
-    if (due.isPresent()) {
-      writer.put(due.get());
-      if (confirmsWithHeartbeats.getAsBoolean()) {
-        writer.sendHeartbeat();
-      }
+    if (isSent && confirmsWithHeartbeats.getAsBoolean()) {
+      coverage.heartbeats().send(Alive.getDefaultInstance());
     }
   }
 
@@ -391,11 +400,11 @@ final class TailerSession {
 
   // A cleanup may have removed the failed row; otherwise retry after a delay.
   private void resyncIfWorthwhile(LeaseJournal.Tail current) throws IOException {
-    long rejected = tracker.counts().rejected();
+    long rejected = counter.counts().rejected();
     if (rejected != rejectedBefore) {
       rejectedBefore = rejected;
       hasFailedRow = true;
-      failedFileNumber = tracker.rejectedFile();
+      failedFileNumber = counter.rejectedFile();
     }
     boolean mayHelp = hasFailedRow && failedRows.mayCleanupHelp();
     isCleanedUp = mayHelp && current.isCleanedUp(failedFileNumber);
@@ -410,8 +419,8 @@ final class TailerSession {
   private void finishResync(LeaseJournal.Tail current)
       throws IOException, GapException, ApiException, InterruptedException {
     current.pollIfDue();
-    if (!tracker.isIdle()) {
-      tracker.awaitProgress(options.pollInterval().toMillis());
+    if (!items.isIdle()) {
+      items.awaitProgress(options.pollInterval().toMillis());
       return;
     }
     boolean isComplete = isComplete();
@@ -421,14 +430,14 @@ final class TailerSession {
       return;
     }
     hasFailedRow = !isComplete;
-    rejectedBefore = tracker.counts().rejected();
+    rejectedBefore = counter.counts().rejected();
     resyncDelay = Duration.ZERO;
-    coverage.onResyncEnded();
+    coverage.resyncs().end(isComplete, scheduler.instant());
     enter(Phase.TAILING);
     boolean hasNewFailure = failedRows.endResync(isComplete);
     reporter.accept(
         (isComplete ? "resynced: " : "resynced, except for rows that could not be fed: ")
-            + tracker.counts().summary());
+            + counter.counts().summary());
     if (!isComplete && options.isAuthoritative() && hasNewFailure) {
       LOG.warn(
           "event=resync_incomplete some rows were malformed or rejected, so the resync"
@@ -463,9 +472,9 @@ final class TailerSession {
   }
 
   private void onGap(Exception reason) {
-    state.countGap();
     // The message of an IOException may be only the file name.
     String text = reason instanceof IOException ? reason.toString() : reason.getMessage();
+    coverage.gaps().open(String.valueOf(text));
     LOG.warn("event=lease_file_gap {}; running a full resync", text);
     try {
       closeTail();
@@ -517,14 +526,15 @@ final class TailerSession {
 
   // Saves only acknowledged progress, and not during a resync, which a restart must repeat.
   private void save() {
-    AckedProgress acked = tracker.acked();
+    // Read first, so that the sequence and the failures below cover the rows up to this position.
+    Optional<FilePosition> position = writer.ackedPosition();
     long session = stream.opened().getSession();
     attemptedSession = session;
     // A guest's position would let its next start skip the rows that a guest may not apply.
     if (positionFile.isEmpty()
         || stream.feeder().isGuest()
         || phase != Phase.TAILING
-        || acked.position().isEmpty()) {
+        || position.isEmpty()) {
       return;
     }
     SavedPosition next =
@@ -532,10 +542,10 @@ final class TailerSession {
             options.positionOwner(input.file()),
             stream.feeder().epoch(),
             session,
-            acked.sequence(),
+            Math.max(resumedSequence, items.ackedSequence()),
             stream.opened().getIncarnation(),
-            isComplete() && !tracker.isAwaitingOutcome(),
-            acked.position().get());
+            !items.isAwaitingOutcome() && isComplete(),
+            position.get());
     if (saved.filter(last -> resumesAlike(last, next)).isPresent()) {
       return;
     }
@@ -556,15 +566,5 @@ final class TailerSession {
     return one.position().equals(other.position())
         && one.isSwept() == other.isSwept()
         && one.session() == other.session();
-  }
-
-  // Gives items in flight a few seconds to be acknowledged.
-  private void drainAndSave() throws ApiException, InterruptedException {
-    long deadline = scheduler.nanoTime() + DRAIN_TIMEOUT.toNanos();
-    while (!tracker.isIdle() && scheduler.nanoTime() - deadline < 0) {
-      var unused = writer.sendFollowUps();
-      tracker.awaitProgress(options.pollInterval().toMillis());
-    }
-    save();
   }
 }

@@ -8,6 +8,7 @@ import bindery.kea.config.KeaRequirement;
 import bindery.v1.Finding;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ public final class KeaChecker {
   private Optional<KeaConfig> lastConfig = Optional.empty();
   private String lastActivity = "";
   private volatile boolean isLeaseFileConfirmed;
-  private volatile Supplier<Map<KeaRequirement, String>> otherProblems = Map::of;
+  private final List<Supplier<Map<KeaRequirement, String>>> otherProblems = new ArrayList<>();
   private Optional<StoppedKeaDetector> stopDetector = Optional.empty();
 
   /**
@@ -67,9 +68,9 @@ public final class KeaChecker {
     return toFindings(findProblems(state, feeder), accepted);
   }
 
-  /** Also reports these problems, such as those of the links, from now on. Thread-safe. */
+  /** Also reports these problems, such as those of the links. Call it before the first check. */
   public void includeProblems(Supplier<Map<KeaRequirement, String>> problems) {
-    otherProblems = problems;
+    otherProblems.add(problems);
   }
 
   /** Adds a note while this detector finds that Kea has stopped. Call it before the first check. */
@@ -96,7 +97,7 @@ public final class KeaChecker {
     if (stopDetector.isPresent() && stopDetector.get().hasStopped()) {
       problems.put(KeaRequirement.KEA_RUNNING, "Kea's host no longer listens on UDP port 547");
     }
-    problems.putAll(otherProblems.get());
+    otherProblems.forEach(others -> problems.putAll(others.get()));
     isLeaseFileConfirmed =
         state.serverFailure().isEmpty()
             && state.config().filter(KeaConfig::isFromServer).isPresent()

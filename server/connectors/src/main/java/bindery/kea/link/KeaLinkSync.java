@@ -3,6 +3,7 @@ package bindery.kea.link;
 import bindery.apiclient.ApiException;
 import bindery.base.Backoff;
 import bindery.feeder.FeederNameGuard;
+import bindery.feeder.LinkSource;
 import bindery.kea.config.BackupAck;
 import bindery.kea.config.KeaConfig;
 import bindery.kea.config.KeaConfigLinks;
@@ -32,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * A refused link is retried with exponential backoff. A removal that waits for leases to end is
  * retried every minute. Invalid subnets are logged once and the rest is imported. Not thread-safe.
  */
-public final class KeaLinkSync {
+public final class KeaLinkSync implements LinkSource {
   private static final Logger LOG = LoggerFactory.getLogger(KeaLinkSync.class);
   private static final Duration RETRY_DELAY_MIN = Duration.ofMinutes(1);
   private static final Duration RETRY_DELAY_MAX = Duration.ofHours(1);
@@ -91,17 +92,15 @@ public final class KeaLinkSync {
   }
 
   /** Makes the next poll restore the links that have none of these subnet ids. Thread-safe. */
+  @Override
   public void onLinksChanged(List<Long> subnetIds) {
     deletedLinks.onLinksChanged(subnetIds);
   }
 
   /** Forces an import on the next poll, even if the configuration is unchanged. Thread-safe. */
+  @Override
   public void requestReimport() {
     isReimportRequested = true;
-  }
-
-  public KeaConfigMonitor monitor() {
-    return monitor;
   }
 
   /** Returns the links that keep what the configuration lacks, for their leases. Thread-safe. */
@@ -132,6 +131,7 @@ public final class KeaLinkSync {
    * @return false if the cluster is unreachable, Kea is not running or the feeder waits for its
    *     name, so the caller should retry soon
    */
+  @Override
   public boolean poll() throws InterruptedException {
     if (isReimportRequested) {
       isReimportRequested = false;

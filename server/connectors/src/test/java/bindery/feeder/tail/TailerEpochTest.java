@@ -6,10 +6,8 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
-import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
-import bindery.dhcpd.DhcpdLeaseJournal;
-import bindery.dhcpd.FixedHosts;
+import bindery.dhcpd.DhcpdFeeder;
 import bindery.feeder.FeederEnvironment;
 import bindery.kea.FakeCluster;
 import io.grpc.Status;
@@ -41,19 +39,15 @@ final class TailerEpochTest {
             directory.resolve("dhcpd6.leases"), "authoring-byte-order little-endian;\n");
     Duration poll = Duration.ofMillis(20);
     tailer =
-        new LeaseFileTailer(
-            new TailerOptions(
-                "one", "dhcpd", file, true, poll, Optional.empty(), Duration.ofSeconds(10)),
-            new DhcpdLeaseJournal(
-                file, new FixedHosts(Optional.empty(), Optional.empty()), poll, Scheduler.system()),
-            servers,
-            servers,
-            line -> {},
-            heartbeat -> List.of(),
-            FeederEnvironment.of(
-                TestSchedulers.withClocks(
-                    () -> System.currentTimeMillis() - behindMillis.get(), System::nanoTime),
-                Map.of()));
+        new DhcpdFeeder(
+                new TailerOptions(
+                    "one", "dhcpd", file, true, poll, Optional.empty(), Duration.ofSeconds(10)),
+                Optional.empty(),
+                FeederEnvironment.of(
+                    TestSchedulers.withClocks(
+                        () -> System.currentTimeMillis() - behindMillis.get(), System::nanoTime),
+                    Map.of()))
+            .newTailer(servers, servers, line -> {});
     run =
         new FutureTask<>(
             () -> {
@@ -71,7 +65,7 @@ final class TailerEpochTest {
 
   @AfterEach
   void stop() {
-    tailer.stop();
+    tailer.runtime().stop();
     await().until(run::isDone);
     servers.close();
     cluster.close();

@@ -2,12 +2,13 @@ package bindery.feeder.tail;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedEntry.LineRange;
-import bindery.feeder.FeedTracker;
-import bindery.feeder.FeedTracker.EntryLocation;
+import bindery.feeder.FeederRuntime;
+import bindery.feeder.TestRuntimes;
 import bindery.kea.FakeCluster;
 import bindery.tls.CapturedLog;
 import io.grpc.Status;
@@ -19,22 +20,23 @@ import org.junit.jupiter.api.Test;
 
 final class TailerProgressReporterTest {
   private final AtomicLong nanos = new AtomicLong();
-  private final FeedTracker tracker =
-      new FeedTracker(
-          TestSchedulers.withNanoTime(nanos::get), (lines, lease, why) -> {}, (lines, why) -> {});
-  private final TailerState state = new TailerState(TestSchedulers.withNanoTime(nanos::get));
+  private final Scheduler scheduler = TestSchedulers.withNanoTime(nanos::get);
+  private final EntryCounter counter =
+      new EntryCounter((lines, lease, why) -> {}, (lines, why) -> {});
+  private final TailerState state = new TailerState();
   private final List<String> reports = new ArrayList<>();
 
   @Test
   void check_longResync_reportsTimeLeftUntilCaughtUp() throws Exception {
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()))) {
-      AdminClient admin = new AdminClient(servers, Duration.ofSeconds(10));
+      FeederRuntime runtime = TestRuntimes.create("kea1", "kea-csv", servers, scheduler);
       TailerProgressReporter reporter =
-          new TailerProgressReporter(tracker, state, admin, reports::add, nanos::get);
+          new TailerProgressReporter(runtime, counter, state, reports::add);
+      runtime.coverage().resyncs().begin();
       state.beginResync(1_000, 100);
       reporter.check();
-      tracker.recordMalformed(new LineRange("f", 1, 400, 400), EntryLocation.NONE);
+      counter.recordMalformed(new LineRange("f", 1, 400, 400));
       state.setUnreadBytes(750);
 
       for (int seconds = 1; seconds <= 90; seconds++) {
@@ -54,14 +56,10 @@ final class TailerProgressReporterTest {
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         CapturedLog log = new CapturedLog(TailerProgressReporter.class)) {
+      FeederRuntime runtime = TestRuntimes.create("kea1", "kea-csv", servers, scheduler);
       TailerProgressReporter reporter =
-          new TailerProgressReporter(
-              tracker,
-              state,
-              new AdminClient(servers, Duration.ofSeconds(60)),
-              reports::add,
-              nanos::get);
-      state.beginPreparing();
+          new TailerProgressReporter(runtime, counter, state, reports::add);
+      runtime.stopSignal().beginPreparing();
       checkAfterTenSeconds(reporter);
       checkAfterTenSeconds(reporter);
       assertThat(log.lines()).isEmpty();
@@ -69,7 +67,7 @@ final class TailerProgressReporterTest {
 
       cluster.refuse(Status.PERMISSION_DENIED);
       checkAfterTenSeconds(reporter);
-      state.endWaiting();
+      runtime.stopSignal().endWaiting();
       checkAfterTenSeconds(reporter);
 
       assertThat(log.lines())

@@ -6,8 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.ServerList;
 import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
-import bindery.dhcpd.DhcpdLeaseJournal;
-import bindery.dhcpd.FixedHosts;
+import bindery.dhcpd.DhcpdFeeder;
 import bindery.feeder.FeederEnvironment;
 import bindery.kea.FakeCluster;
 import java.nio.file.Files;
@@ -48,7 +47,7 @@ final class TailerStopTest {
         aheadMillis.set(Duration.ofHours(1).toMillis());
         steppedSeconds = scheduler.instant().getEpochSecond();
       } finally {
-        tailer.stop();
+        tailer.runtime().stop();
         await().until(run::isDone);
       }
     }
@@ -62,14 +61,10 @@ final class TailerStopTest {
         Files.writeString(
             directory.resolve("dhcpd6.leases"), "authoring-byte-order little-endian;\n");
     Optional<Path> position = Optional.of(directory.resolve("position"));
-    return new LeaseFileTailer(
-        new TailerOptions("one", "dhcpd", file, true, POLL, position, Duration.ofSeconds(10)),
-        new DhcpdLeaseJournal(
-            file, new FixedHosts(Optional.empty(), Optional.empty()), POLL, scheduler),
-        servers,
-        servers,
-        line -> {},
-        heartbeat -> List.of(),
-        FeederEnvironment.of(scheduler, Map.of()));
+    return new DhcpdFeeder(
+            new TailerOptions("one", "dhcpd", file, true, POLL, position, Duration.ofSeconds(10)),
+            Optional.empty(),
+            FeederEnvironment.of(scheduler, Map.of()))
+        .newTailer(servers, servers, line -> {});
   }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that a Kea server whose clock is ahead makes the HA connector remove no lease. */
+/** Tests that a Kea server whose clock is ahead makes the HA feeder remove no lease. */
 final class HaClockTest extends HaPairTestBase {
   private static final int AHEAD_SECONDS = 7_200;
 

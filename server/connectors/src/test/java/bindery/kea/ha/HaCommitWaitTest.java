@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when the HA connector responds before the commit, and what it does afterwards. */
+/** Tests when the HA feeder responds before the commit, and what it does afterwards. */
 @Tag("slow")
 final class HaCommitWaitTest {
   private static final String COMMIT_WAITS = "bindery_kea_commit_waits";
@@ -35,13 +35,13 @@ final class HaCommitWaitTest {
 
   @TempDir private Path directory = Path.of("");
   private FakeKeaHaServer kea;
-  private HaConnectorFixture fixture;
+  private HaFeederFixture fixture;
   private FakeCluster cluster;
 
   @BeforeEach
   void start() throws IOException {
     kea = new FakeKeaHaServer();
-    fixture = new HaConnectorFixture(directory);
+    fixture = new HaFeederFixture(directory);
     cluster = fixture.cluster();
   }
 
@@ -155,12 +155,12 @@ final class HaCommitWaitTest {
   @Test
   void isResponding_isTrueOnlyWhileTheListenerRuns() throws IOException {
     connect(CommitWait.NEVER);
-    HaConnector connector = fixture.connector();
-    assertThat(connector.isResponding()).isTrue();
+    KeaHaFeeder feeder = fixture.feeder().feeder();
+    assertThat(feeder.isResponding()).isTrue();
     assertThat(fixture.metric("bindery_kea_gaps")).isEqualTo(1);
 
     fixture.disconnect();
 
-    assertThat(connector.isResponding()).isFalse();
+    assertThat(feeder.isResponding()).isFalse();
   }
 }

@@ -1,6 +1,6 @@
 package bindery.kea.ha;
 
-import static bindery.kea.ha.HaConnectorFixture.TIMEOUT;
+import static bindery.kea.ha.HaFeederFixture.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,16 +19,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Tests when a restart of Kea makes the connector ask for a hold. */
+/** Tests when a restart of Kea makes the feeder ask for a hold. */
 final class HaLostGrantsTest {
   private final long now = Instant.now().getEpochSecond();
   private final Path directory;
   @AutoClose private final FakeKeaHaServer kea = new FakeKeaHaServer();
-  @AutoClose private final HaConnectorFixture fixture;
+  @AutoClose private final HaFeederFixture fixture;
 
   HaLostGrantsTest(@TempDir Path directory) throws IOException {
     this.directory = directory;
-    fixture = new HaConnectorFixture(directory);
+    fixture = new HaFeederFixture(directory);
   }
 
   // The fake has been running for a minute, and higher numbers are later. One client has 5 and 6.
@@ -117,7 +117,7 @@ final class HaLostGrantsTest {
   // Kea starts after the feeder, as its service does.
   private void startBoth() throws IOException {
     kea.stop();
-    fixture.connect(List.of(kea.uri()), HaConnectorFixture.LONG_INTERVAL, Optional.empty());
+    fixture.connect(List.of(kea.uri()), HaFeederFixture.LONG_INTERVAL, Optional.empty());
     kea.startAgain();
     fixture.awaitNoGap();
   }

@@ -18,7 +18,7 @@ class HaPairRecheckTest extends HaPairTestBase {
     addLease(second, lease);
     fixture.sendUpdate(List.of(), List.of(lease));
     fixture.sendUpdate(List.of(lease), List.of()); // out of order
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
     assertThat(List.of(first, second)).allMatch(kea -> kea.commandCount("lease6-get") > 0);
   }
 
@@ -52,6 +52,6 @@ class HaPairRecheckTest extends HaPairTestBase {
     addLease(second, lease);
     fixture.sendUpdate(List.of(), List.of(lease));
     fixture.sendUpdate(List.of(lease), List.of()); // out of order
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(0x8));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(0x8));
   }
 }

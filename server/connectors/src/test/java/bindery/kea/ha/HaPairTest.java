@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Tests the HA connector with a Kea pair that goes through partitions, failures and restarts. */
+/** Tests the HA feeder with a Kea pair that goes through partitions, failures and restarts. */
 @Tag("slow")
 class HaPairTest extends HaPairTestBase {
   // Each server keeps reporting its count of unsent updates.
@@ -46,11 +46,11 @@ class HaPairTest extends HaPairTestBase {
     second.setFailing(true);
     setStates("partner-down", "partner-down");
     connect();
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.lastEndSync().isPresent());
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.lastEndSync().isPresent());
     // This ends the source's first sync, so the known bindings are served.
     assertThat(cluster.lastEndSync().orElseThrow().getIncomplete()).isTrue();
     assertThat(cluster.activeLeases()).containsExactly(1);
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> Files.exists(directory.resolve("gap")));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> Files.exists(directory.resolve("gap")));
     second.setFailing(false);
     fixture.awaitNoGap();
     assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2);
@@ -64,7 +64,7 @@ class HaPairTest extends HaPairTestBase {
     second.setStates("waiting");
     second.addLease(2);
     connect();
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.lastEndSync().isPresent());
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.lastEndSync().isPresent());
     assertThat(cluster.lastEndSync().orElseThrow().getIncomplete()).isTrue();
     assertThat(cluster.activeLeases()).containsExactly(2);
     assertThat(cluster.lastHeartbeat()).isEmpty();
@@ -81,7 +81,7 @@ class HaPairTest extends HaPairTestBase {
     second.setFailing(true);
     connect();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(
             () ->
                 cluster
@@ -91,7 +91,7 @@ class HaPairTest extends HaPairTestBase {
     second.setFailing(false);
     fixture.awaitNoGap();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> cluster.lastHeartbeat().equals(Optional.of(Alive.getDefaultInstance())));
   }
 
@@ -102,14 +102,14 @@ class HaPairTest extends HaPairTestBase {
     fixture.awaitNoGap();
     AtomicInteger number = new AtomicInteger();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
         .until(
             () -> {
               first.addLease(number.incrementAndGet());
               return cluster.lastHeartbeat().filter(Alive::getUnreported).isPresent();
             });
-    assertThat(fixture.connector().metrics().stream())
+    assertThat(fixture.feeder().metrics().stream())
         .extracting(metric -> metric.getMetadata().getName())
         .contains("bindery_kea_unreported_leases");
   }
@@ -123,9 +123,7 @@ class HaPairTest extends HaPairTestBase {
     first.stop();
     second.setStates("partner-down");
     second.leases.remove(FakeKeaHaServer.address(2));
-    await()
-        .atMost(HaConnectorFixture.TIMEOUT)
-        .until(() -> cluster.activeLeases().equals(Set.of(1)));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.activeLeases().equals(Set.of(1)));
     fixture.awaitNoGap();
   }
 
@@ -135,7 +133,7 @@ class HaPairTest extends HaPairTestBase {
     first.setUnsentUpdates(1);
     first.restart();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> cluster.lastEndSync().orElseThrow().getIncomplete());
   }
 
@@ -149,11 +147,11 @@ class HaPairTest extends HaPairTestBase {
     long syncs = cluster.syncs();
     first.stop();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(
             () -> cluster.syncs() > syncs && cluster.lastEndSync().orElseThrow().getIncomplete());
     assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2);
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> Files.exists(directory.resolve("gap")));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> Files.exists(directory.resolve("gap")));
     first.startAgain();
     fixture.awaitNoGap();
     assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2);
@@ -197,10 +195,10 @@ class HaPairTest extends HaPairTestBase {
     first.setUnsentUpdates(1);
     long polls = first.commandCount("status-get");
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> first.commandCount("status-get") >= polls + 2);
     first.setStates("hot-standby");
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.syncs() > syncs);
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.syncs() > syncs);
     fixture.awaitNoGap();
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sets up two fake Kea servers in hot-standby and a fake cluster; each test starts the connector
+ * Sets up two fake Kea servers in hot-standby and a fake cluster; each test starts the feeder
  * itself.
  */
 abstract class HaPairTestBase {
@@ -21,7 +21,7 @@ abstract class HaPairTestBase {
 
   FakeKeaHaServer first;
   FakeKeaHaServer second;
-  HaConnectorFixture fixture;
+  HaFeederFixture fixture;
   FakeCluster cluster;
 
   @BeforeEach
@@ -31,7 +31,7 @@ abstract class HaPairTestBase {
     first.pairWith(second);
     second.pairWith(first);
     setStates("hot-standby", "hot-standby");
-    fixture = new HaConnectorFixture(directory);
+    fixture = new HaFeederFixture(directory);
     cluster = fixture.cluster();
   }
 
@@ -48,7 +48,7 @@ abstract class HaPairTestBase {
   }
 
   void connect() throws IOException {
-    connect(HaConnectorFixture.LONG_INTERVAL);
+    connect(HaFeederFixture.LONG_INTERVAL);
   }
 
   void connect(Duration reconcileEvery) throws IOException {

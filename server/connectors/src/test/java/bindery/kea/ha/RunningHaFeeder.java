@@ -1,10 +1,11 @@
 package bindery.kea.ha;
 
-import bindery.apiclient.ApiException;
+import static org.awaitility.Awaitility.await;
+
 import bindery.apiclient.ServerList;
-import bindery.kea.check.FindingReporter;
-import bindery.kea.ha.options.HaOptions;
+import bindery.base.DaemonThreads;
 import bindery.metric.PrometheusTextFormatter;
+import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -13,42 +14,71 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs {@code feed kea-ha} for the source kea1 in the test's process, until it is closed. */
+/** Runs {@code feed kea-ha} in the test's process, until it is closed. */
 public final class RunningHaFeeder implements AutoCloseable {
-  private final CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
-  private final HaConnector feeder;
-  private final FindingReporter findings;
+  private final KeaHaFeeder feeder;
+  private final CompletableFuture<InetSocketAddress> address = new CompletableFuture<>();
+  private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
+  private final Thread thread;
 
-  /** Starts the feeder, and waits until it listens. The caller closes the servers. */
+  /**
+   * Starts a feeder of the source kea1, and waits until it listens. The caller closes the servers.
+   */
   public RunningHaFeeder(Path state, URI kea, ServerList servers) throws IOException {
-    HaOptions options =
-        HaConnectorFixture.options(
-            state, List.of(kea), HaConnectorFixture.LONG_INTERVAL, Optional.empty());
-    feeder = HaConnector.start(options, servers, servers, fatalError::complete);
-    findings = HaCheckFactory.create(options, feeder, servers);
-    findings.start();
+    this(
+        new KeaHaFeeder(
+            HaFeederFixture.options(
+                state, List.of(kea), HaFeederFixture.LONG_INTERVAL, Optional.empty()),
+            servers,
+            servers));
   }
 
-  /** Completes if the cluster refuses the feeder permanently. */
-  public CompletableFuture<ApiException> fatalError() {
-    return fatalError;
+  /** Starts the feeder, and waits until it listens or has failed. */
+  public RunningHaFeeder(KeaHaFeeder feeder) {
+    this.feeder = feeder;
+    feeder.onListening(address::complete);
+    thread = new DaemonThreads("kea-ha-main").newThread(this::run);
+    thread.start();
+    await().atMost(HaFeederFixture.TIMEOUT).until(address::isDone);
+  }
+
+  private void run() {
+    try {
+      feeder.run();
+    } catch (Exception | StackOverflowError e) {
+      failure.complete(e);
+      address.completeExceptionally(e);
+    }
+  }
+
+  public KeaHaFeeder feeder() {
+    return feeder;
+  }
+
+  /** Completes with what has ended the feeder, unless that was {@link #close}. */
+  public CompletableFuture<Throwable> fatalError() {
+    return failure;
   }
 
   public InetSocketAddress address() {
-    return feeder.address();
+    return address.join();
   }
 
   public void reload() {
-    feeder.requestReconciliation();
+    feeder.reload();
+  }
+
+  public MetricSnapshots metrics() {
+    return feeder.runtime().pages().registry().scrape();
   }
 
   public String metricsPage() {
-    return PrometheusTextFormatter.format(feeder.metrics());
+    return PrometheusTextFormatter.format(metrics());
   }
 
   @Override
   public void close() {
-    findings.close();
-    feeder.close();
+    feeder.runtime().stop();
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> !thread.isAlive());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.apiclient.LinkClient;
 import bindery.apiclient.ServerList;
+import bindery.base.Scheduler;
 import bindery.base.TestSchedulers;
 import bindery.kea.FakeCluster;
 import bindery.kea.check.KeaChecker;
@@ -421,7 +422,8 @@ final class KeaLinkSyncTest {
   void poll_usageUnknown_removesNothingAndWarns() throws Exception {
     KeaChecker checker =
         new KeaChecker(
-            linkSync.monitor(),
+            new KeaConfigMonitor(
+                Optional.empty(), Optional.of(file), List.of(), Map.of(), Scheduler.system()),
             new LeaseFileChecks(file, Map.of()),
             Set.of(),
             Optional.empty(),

@@ -62,11 +62,9 @@ final class CsvFeeder implements Feeder {
             POLL_INTERVAL,
             Optional.of(host.positionFile()),
             CALL_TIMEOUT);
-    try (KeaCsvFeeder feeder = new KeaCsvFeeder(options, monitor, Set.of(), servers, environment)) {
-      tailer =
-          Optional.of(feeder.start(/* sendsHeartbeats= */ false, servers, servers, this::report));
-      tailer.get().run();
-    }
+    KeaCsvFeeder feeder = new KeaCsvFeeder(options, monitor, Set.of(), this::report, environment);
+    tailer = Optional.of(feeder.newTailer(servers, servers));
+    tailer.get().run();
   }
 
   private void report(String line) {
@@ -77,12 +75,12 @@ final class CsvFeeder implements Feeder {
 
   @Override
   public void stop() {
-    tailer.ifPresent(LeaseFileTailer::stop);
+    tailer.ifPresent(running -> running.runtime().stop());
   }
 
   @Override
   public void reload() {
-    tailer.ifPresent(LeaseFileTailer::requestResync);
+    tailer.ifPresent(LeaseFileTailer::reload);
   }
 
   @Override

@@ -2,24 +2,23 @@ package bindery.simulator.day;
 
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
+import bindery.feeder.CopyImport;
+import bindery.feeder.EntryCounter;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntryWriter;
 import bindery.feeder.FeedInput;
 import bindery.feeder.FeedOptions;
 import bindery.feeder.FeedStream;
-import bindery.feeder.FeedTracker;
 import bindery.feeder.FeederId;
+import bindery.feeder.ItemTracker;
 import bindery.kea.csv.KeaLeaseFileReader;
 import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
 import bindery.simulator.cluster.NodeChannel;
 import bindery.simulator.cluster.SimulatedNode;
 import bindery.simulator.time.Program;
-import com.google.common.base.Throwables;
 import java.io.IOException;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
-import java.util.Objects;
 
 /** Imports a copy as {@code bindery feed kea-csv FILE} does in a script, without its summary. */
 final class FileImport {
@@ -43,43 +42,26 @@ final class FileImport {
 
   private static void feed(Path file, ServerList servers, Program program)
       throws ApiException, IOException, KeaFormatException, InterruptedException {
-    FeedTracker tracker =
-        new FeedTracker(program, (lines, lease, reason) -> {}, (lines, warning) -> {});
+    EntryCounter counter = new EntryCounter((lines, lease, reason) -> {}, (lines, warning) -> {});
+    ItemTracker items = new ItemTracker(program);
     FeedOptions options = FeedOptions.DEFAULT.withScheduler(program);
     FeederId id = new FeederId(SimulatedNode.SOURCE, "kea-csv-once", program.millis());
     try (FeedInput input = KeaLeaseFileReader.open(file, RelayVariables.NONE);
         FeedStream stream =
             FeedStream.open(
-                servers, admit(servers, id, options).asImport(), options, tracker.begin())) {
-      FeedEntryWriter writer = new FeedEntryWriter(stream, tracker);
+                servers,
+                CopyImport.admit(servers, id, options).asImport(),
+                options,
+                items.newListener())) {
+      items.attach(stream);
+      FeedEntryWriter writer = new FeedEntryWriter(items, counter);
       writer.beginSync(input::shareRead);
       for (FeedEntry entry = input.next(); entry != null; entry = input.next()) {
-        var unused = writer.put(entry, FeedTracker.EntryLocation.NONE);
+        var unused = writer.put(entry, FeedEntryWriter.EntryLocation.NONE);
       }
       stream.flush();
-      writer.endSync(tracker.isClean());
+      writer.endSync(counter.isClean());
       stream.flush();
-    }
-  }
-
-  // By reflection, because the simulator must also compile with the package of the baseline.
-  private static FeederId admit(ServerList servers, FeederId id, FeedOptions options)
-      throws ApiException, InterruptedException {
-    try {
-      return (FeederId)
-          Class.forName("bindery.feeder.CopyImport")
-              .getMethod("admit", ServerList.class, FeederId.class, FeedOptions.class)
-              .invoke(null, servers, id, options);
-    } catch (ClassNotFoundException e) {
-      return id; // release 1.0.0 checks nothing
-    } catch (InvocationTargetException e) {
-      Throwable cause = Objects.requireNonNull(e.getCause());
-      Throwables.throwIfInstanceOf(cause, ApiException.class);
-      Throwables.throwIfInstanceOf(cause, InterruptedException.class);
-      Throwables.throwIfUnchecked(cause);
-      throw new IllegalStateException(e);
-    } catch (ReflectiveOperationException e) {
-      throw new LinkageError("CopyImport.admit has changed", e);
     }
   }
 }

@@ -3,13 +3,11 @@ package bindery.simulator.day;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.feeder.FeederEnvironment;
-import bindery.kea.check.FindingReporter;
-import bindery.kea.ha.HaCheckFactory;
-import bindery.kea.ha.HaConnector;
+import bindery.feeder.FeederPages;
 import bindery.kea.ha.HaTransport;
+import bindery.kea.ha.KeaHaFeeder;
 import bindery.kea.ha.listener.HaCommandHandler;
 import bindery.kea.ha.listener.HaListener;
-import bindery.kea.ha.listener.HaPages;
 import bindery.kea.ha.options.CommitWait;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.HaSecurity;
@@ -40,7 +38,6 @@ final class HaFeeder implements Feeder, HaTransport {
   private static final Duration ACK_WITHIN = Duration.ofSeconds(2);
   private static final Duration RECONCILE_EVERY = Duration.ofHours(1);
   private static final int PAGE_LEASES = 1_000;
-  private static final long IDLE_MILLIS = 3_600_000;
 
   private final HaOptions options;
   private final TrackingLimits limits;
@@ -48,10 +45,9 @@ final class HaFeeder implements Feeder, HaTransport {
   private final Consumer<String> onResponse;
   private final ServerList servers;
   private final FeederEnvironment environment;
-  private Optional<HaConnector> connector = Optional.empty();
-  private Optional<HaCommandHandler> listening = Optional.empty();
-  private Optional<ApiException> fatalError = Optional.empty();
+  private Optional<KeaHaFeeder> feeder = Optional.empty();
   private boolean isStopping;
+  private Optional<HaCommandHandler> listening = Optional.empty();
 
   /**
    * Creates the feeder.
@@ -91,39 +87,21 @@ final class HaFeeder implements Feeder, HaTransport {
 
   @Override
   public void run() throws IOException, ApiException, InterruptedException {
-    try (HaConnector started =
-            HaConnector.start(
-                options, limits, this, environment, servers, servers, this::onFatalError);
-        FindingReporter findings = HaCheckFactory.create(options, started, servers)) {
-      connector = Optional.of(started);
-      findings.start();
-      awaitStop();
+    feeder = Optional.of(new KeaHaFeeder(options, limits, this, environment, servers, servers));
+    if (!isStopping) {
+      feeder.get().run();
     }
-    if (fatalError.isPresent()) {
-      throw fatalError.get();
-    }
-  }
-
-  private synchronized void awaitStop() throws InterruptedException {
-    while (!isStopping) {
-      environment.scheduler().await(this, IDLE_MILLIS);
-    }
-  }
-
-  private void onFatalError(ApiException error) {
-    fatalError = Optional.of(error);
-    stop();
   }
 
   @Override
-  public synchronized void stop() {
+  public void stop() {
     isStopping = true;
-    environment.scheduler().signalAll(this);
+    feeder.ifPresent(running -> running.runtime().stop());
   }
 
   @Override
   public void reload() {
-    connector.ifPresent(HaConnector::requestReconciliation);
+    feeder.ifPresent(KeaHaFeeder::reload);
   }
 
   @Override
@@ -138,7 +116,7 @@ final class HaFeeder implements Feeder, HaTransport {
   }
 
   @Override
-  public HaListener listen(HaCommandHandler commands, HaPages pages, HaContext context) {
+  public HaListener listen(HaCommandHandler commands, FeederPages pages, HaContext context) {
     listening = Optional.of(commands);
     return new HaListener() {
       @Override

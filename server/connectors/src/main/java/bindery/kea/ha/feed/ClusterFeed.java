@@ -8,12 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
-/** Sends the HA connector's items to the cluster, in order. Thread-safe. */
+/** Sends the HA feeder's items to the cluster, in order. Thread-safe. */
 public interface ClusterFeed {
   Item BEGIN_SYNC = Item.newBuilder().setBeginSync(BeginSync.getDefaultInstance()).build();
-
-  /** Queues an item without waiting; returns false if the window is full or no stream is open. */
-  boolean trySend(Item item);
 
   /**
    * Queues items in order. The result completes when they are committed, or when they cannot be,

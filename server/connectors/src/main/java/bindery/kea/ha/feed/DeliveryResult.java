@@ -1,5 +1,6 @@
 package bindery.kea.ha.feed;
 
+import bindery.feeder.ItemOutcome;
 import bindery.v1.Conflict;
 import java.util.List;
 import java.util.Map;
@@ -11,19 +12,19 @@ import java.util.Set;
  *
  * @param rejects the reason for each rejected item
  * @param stale items for which the cluster already had data at least as new
- * @param overLimit rejected items whose client exceeds a cluster limit
+ * @param skipped rejected items that leave a resync complete; see {@link ItemOutcome#isSkipped}
  * @param conflicts the leases to compare with Kea
  */
 public record DeliveryResult(
     State state,
     Map<Integer, String> rejects,
     Set<Integer> stale,
-    Set<Integer> overLimit,
+    Set<Integer> skipped,
     List<Conflict> conflicts) {
   public DeliveryResult {
     rejects = Map.copyOf(rejects);
     stale = Set.copyOf(stale);
-    overLimit = Set.copyOf(overLimit);
+    skipped = Set.copyOf(skipped);
     conflicts = List.copyOf(conflicts);
   }
 

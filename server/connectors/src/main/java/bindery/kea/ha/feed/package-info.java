@@ -1,4 +1,4 @@
-/** Sends the HA connector's leases, heartbeats and confirmations to the cluster. */
+/** Sends the HA feeder's leases, heartbeats and confirmations to the cluster. */
 @NullMarked
 package bindery.kea.ha.feed;
 

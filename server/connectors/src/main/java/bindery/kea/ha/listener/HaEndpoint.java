@@ -1,8 +1,8 @@
 package bindery.kea.ha.listener;
 
 import bindery.feeder.ArrivalDelay;
+import bindery.feeder.GapTracker;
 import bindery.http.HttpListener;
-import bindery.kea.ha.state.GapTracker;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;

@@ -1,8 +1,8 @@
 package bindery.kea.ha.listener;
 
 import bindery.base.NetworkErrors;
+import bindery.feeder.GapTracker;
 import bindery.http.PageResponse;
-import bindery.kea.ha.state.GapTracker;
 import bindery.kea.syntax.JsonText;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -149,7 +149,7 @@ public final class HaHttpHandler extends SimpleChannelInboundHandler<FullHttpReq
               + " reconciliation with Kea recovers its lease updates; this is a bug, please"
               + " report it",
           e);
-      return refuse("internal error: see the connector's log");
+      return refuse("internal error: see the feeder's log");
     }
   }
 

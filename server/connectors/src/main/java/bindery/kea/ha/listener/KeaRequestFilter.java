@@ -1,7 +1,7 @@
 package bindery.kea.ha.listener;
 
+import bindery.feeder.GapTracker;
 import bindery.kea.ha.options.BasicAuthCredentials;
-import bindery.kea.ha.state.GapTracker;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Holds the settings of the Kea HA connector.
+ * Holds the settings of the Kea HA feeder.
  *
  * @param feeder the feeder name within the source; Kea's configuration may use another peer name
  * @param listen the address that Kea sends updates to

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Holds the TLS and basic authentication settings for both directions between Kea and the HA
- * connector.
+ * feeder.
  *
  * @param serverTls supplies the listener's context for each connection, from the current files;
  *     null for plain HTTP

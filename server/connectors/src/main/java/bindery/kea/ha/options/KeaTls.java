@@ -23,7 +23,7 @@ public final class KeaTls {
   private KeaTls() {}
 
   /**
-   * Builds the context for the connector's listener.
+   * Builds the context for the feeder's listener.
    *
    * @param clientCa the CA that must have signed client certificates; empty to require none
    * @throws IOException if a file is unreadable or invalid; the message names it

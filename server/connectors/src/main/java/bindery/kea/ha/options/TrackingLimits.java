@@ -3,8 +3,8 @@ package bindery.kea.ha.options;
 import java.time.Duration;
 
 /**
- * Limits the HA connector's memory, and how long a change of Kea's status can go unnoticed.
- * Exceeding either queue opens a gap.
+ * Limits the HA feeder's memory, and how long a change of Kea's status can go unnoticed. Exceeding
+ * either queue opens a gap.
  *
  * @param conflicts leases that wait for a lookup in Kea, about 300 bytes each
  * @param queued updates that are not yet committed, about 1.5 KiB each

@@ -1,4 +1,4 @@
-/** Defines the settings, credentials and limits of the HA connector. */
+/** Defines the settings, credentials and limits of the HA feeder. */
 @NullMarked
 package bindery.kea.ha.options;
 

@@ -3,12 +3,15 @@ package bindery.kea.ha.reconcile;
 import bindery.base.BackgroundRunner;
 import bindery.base.Backoff;
 import bindery.base.Scheduler;
+import bindery.feeder.GapTracker;
+import bindery.feeder.HeartbeatSender;
+import bindery.feeder.ResyncState;
 import bindery.kea.ha.feed.ClusterFeed;
-import bindery.kea.ha.feed.CoverageSender;
-import bindery.kea.ha.feed.HeartbeatSender;
 import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
-import bindery.kea.ha.state.GapTracker;
+import bindery.kea.ha.state.HaContext;
+import bindery.kea.ha.state.UnreportedLeaseDetector;
+import bindery.v1.Alive;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -19,7 +22,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the HA connector's periodic work on one thread: polls the Kea servers every ten seconds, and
+ * Runs the HA feeder's periodic work on one thread: polls the Kea servers every ten seconds, and
  * starts heartbeats, corrections and reconciliations when they are due or requested. Closing
  * interrupts the thread without waiting for it.
  */
@@ -31,12 +34,15 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   // Kea serves no clients while it reads a page, so scans take at most a fifth of the time.
   static final int PAUSE_FACTOR = 4;
   private static final Duration COMMIT_ALLOWANCE = Duration.ofSeconds(5);
+  // Allows for an update that Kea has not sent yet.
+  private static final Duration CONFIRMATION_MARGIN = Duration.ofMillis(500);
+
   private static final long NONE = -1;
 
   private final Scheduler scheduler;
   private final KeaServerMonitor monitor;
-  private final HeartbeatSender heartbeats;
-  private final CoverageSender coverage;
+  private final HaContext context;
+  private final UnreportedLeaseDetector unreported;
   private final LeaseCorrector corrector;
   private final KeaReconciler reconciler;
   private final LostGrantDetector lostGrants;
@@ -50,13 +56,14 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private final AtomicBoolean isPollRequested = new AtomicBoolean();
 
   private @Nullable Long lastPollNanos;
+  private @Nullable Long lastHeartbeatNanos;
+  private Duration heartbeatInterval = Duration.ZERO;
   private @Nullable Long lastSuccessNanos;
   private @Nullable Long lastAttemptEndNanos;
   private Duration minimumPause = Duration.ZERO;
   // The gap's cause count when a reconciliation failed in a way that an early retry cannot fix.
   private long stalledCauseCount = NONE;
   private Duration retryDelay = RETRY_DELAY_MIN;
-  private volatile boolean isRunning;
 
   /**
    * Creates the loop without starting it.
@@ -65,26 +72,24 @@ public final class HaMaintenanceLoop implements AutoCloseable {
    * @param isReady whether leases may be fed yet
    */
   public HaMaintenanceLoop(
+      HaContext context,
       KeaServerMonitor monitor,
-      HeartbeatSender heartbeats,
-      CoverageSender coverage,
+      UnreportedLeaseDetector unreported,
       LeaseCorrector corrector,
       KeaReconciler reconciler,
       LostGrantDetector lostGrants,
-      GapTracker gaps,
       ClusterFeed feed,
       Duration reconcileEvery,
-      BooleanSupplier isReady,
-      Scheduler scheduler) {
-    this.scheduler = scheduler;
+      BooleanSupplier isReady) {
+    this.context = context;
+    scheduler = context.scheduler();
     runner = scheduler.newRunner("kea-watch", 1, HaMaintenanceLoop::logFailure);
     this.monitor = monitor;
-    this.heartbeats = heartbeats;
-    this.coverage = coverage;
+    this.unreported = unreported;
     this.corrector = corrector;
     this.reconciler = reconciler;
     this.lostGrants = lostGrants;
-    this.gaps = gaps;
+    gaps = context.gaps();
     this.feed = feed;
     this.reconcileEvery = reconcileEvery;
     this.isReady = isReady;
@@ -105,7 +110,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
 
   /** Describes when the next reconciliation runs. Thread-safe. */
   public String describeNext() {
-    if (isRunning) {
+    if (context.coverage().resyncs().isRunning()) {
       return "running";
     }
     if (isRequested.get()) {
@@ -137,7 +142,7 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   /** Does the work that is due. A simulation calls this instead of {@link #start}. */
   public void tick() throws InterruptedException {
     boolean wasRequested = isRequested.get(); // read first, so that the poll follows the request
-    Instant pollTime = coverage.now();
+    Instant pollTime = context.keaClock().instant();
     boolean polls =
         isPollRequested.getAndSet(false) || isDue(lastPollNanos, monitor.pollInterval());
     if (polls) {
@@ -153,11 +158,11 @@ public final class HaMaintenanceLoop implements AutoCloseable {
       return;
     }
     if (pollResult.active() != null) {
-      heartbeats.sendIfDue(polls);
+      sendHeartbeatIfDue(polls);
     }
     corrector.run(pollResult);
     if (polls && pollResult.incompleteReasons().isEmpty()) {
-      coverage.confirm(pollTime);
+      confirm(pollTime);
     }
     boolean isNeeded =
         gaps.currentGap().isPresent() || isDue(lastSuccessNanos, reconciler.interval());
@@ -179,6 +184,35 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     }
   }
 
+  // Each poll sends one too, because its batch carries the clock that the poll has read.
+  private void sendHeartbeatIfDue(boolean isAfterPoll) throws InterruptedException {
+    HeartbeatSender heartbeats = context.coverage().heartbeats();
+    Alive.Builder content = Alive.newBuilder().setUnreported(unreported.hasUnreportedLeases());
+    gaps.currentGap().ifPresent(gap -> content.setMissingSince(gap.sinceSeconds()));
+    boolean isDue = isDue(lastHeartbeatNanos, heartbeatInterval);
+    if (isDue) {
+      lastHeartbeatNanos = scheduler.nanoTime();
+      heartbeatInterval = heartbeats.fetchInterval();
+    }
+    if (isDue || isAfterPoll) {
+      heartbeats.request();
+    }
+    var unused = heartbeats.sendIfDue(content.build());
+  }
+
+  /** Confirms the time before a poll that has reached every server, and found no change. */
+  private void confirm(Instant pollTime) {
+    stopConfirmingIfUnreported();
+    Duration margin = CONFIRMATION_MARGIN.plusMillis(context.arrivalDelay().millis());
+    var unused = context.coverage().confirmations().confirm(pollTime, margin);
+  }
+
+  private void stopConfirmingIfUnreported() {
+    if (unreported.hasUnreportedLeases()) {
+      context.coverage().confirmations().stop();
+    }
+  }
+
   private boolean isDue(@Nullable Long lastNanos, Duration interval) {
     return lastNanos == null || scheduler.nanoTime() - lastNanos >= interval.toNanos();
   }
@@ -187,15 +221,18 @@ public final class HaMaintenanceLoop implements AutoCloseable {
   private boolean reconcile(PollResult pollResult) throws InterruptedException {
     long startNanos = scheduler.nanoTime();
     long causeCount = gaps.causeCount();
-    Optional<KeaReconciler.Outcome> outcome;
+    Optional<KeaReconciler.Outcome> outcome = Optional.empty();
     long now;
-    isRunning = true;
+    ResyncState resyncs = context.coverage().resyncs();
+    resyncs.begin();
     try {
       // A request usually follows an administrator's commands, for which Kea sends no updates.
       boolean mayLackUpdates = isRequested.getAndSet(false) || gaps.currentGap().isPresent();
       outcome = reconciler.run(pollResult, mayLackUpdates);
     } finally {
-      isRunning = false;
+      stopConfirmingIfUnreported();
+      resyncs.end(
+          outcome.equals(Optional.of(KeaReconciler.Outcome.WHOLE)), context.keaClock().instant());
       now = scheduler.nanoTime();
       lastAttemptEndNanos = now;
       // An outage of the cluster prolongs a reconciliation without any load on Kea, and the next
@@ -210,8 +247,6 @@ public final class HaMaintenanceLoop implements AutoCloseable {
     }
     switch (outcome.get()) {
       case WHOLE -> {
-        gaps.closeIfReconciled(causeCount);
-        coverage.onReconciled(causeCount);
         followUp.onReconciled(gaps.currentGap().isPresent());
         lastSuccessNanos = now;
         retryDelay = RETRY_DELAY_MIN;

@@ -1,7 +1,6 @@
 package bindery.kea.ha.reconcile;
 
 import bindery.base.Plural;
-import bindery.feeder.OversizedClientMarker;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.DeliveryResult;
 import bindery.kea.ha.feed.SyncAbortedException;
@@ -27,8 +26,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -46,7 +43,6 @@ import org.slf4j.LoggerFactory;
 public final class KeaReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(KeaReconciler.class);
   private static final int LOGGED_FAILURES_MAX = 20;
-  private static final int MARKERS_MAX = 100_000;
 
   private final HaContext context;
   private final ClusterFeed feed;
@@ -94,7 +90,6 @@ public final class KeaReconciler {
   private static final class Failures {
     private final AtomicLong count = new AtomicLong();
     private final AtomicLong skipped = new AtomicLong();
-    private final Queue<Item> markers = new LinkedBlockingQueue<>(MARKERS_MAX);
 
     /** Reports a lease that is skipped because of its client; the resync stays complete. */
     void skip(String address, String reason) {
@@ -107,10 +102,10 @@ public final class KeaReconciler {
       }
     }
 
-    void recordRejects(KeaLease lease, Exchange copy, DeliveryResult delivery) {
+    void recordRejects(KeaLease lease, DeliveryResult delivery) {
       for (String reason : delivery.rejects().values()) {
         String address = addressOf(lease);
-        if (!delivery.overLimit().isEmpty() && markers.offer(OversizedClientMarker.marker(copy))) {
+        if (!delivery.skipped().isEmpty()) {
           skip(address, reason);
         } else {
           add(address, reason);
@@ -215,10 +210,6 @@ public final class KeaReconciler {
               failure.getMessage());
           incompleteReasons.add(String.valueOf(failure.getMessage()));
         }
-      }
-      feed.awaitSyncItems(generation);
-      for (Item marker : failures.markers) {
-        put(generation, marker, failures);
       }
       feed.awaitSyncItems(generation);
       if (incompleteReasons.isEmpty() && !pollResult.isStillComplete()) {
@@ -364,7 +355,7 @@ public final class KeaReconciler {
           generation,
           ClusterFeed.checkSize(Item.newBuilder().setExchange(copy).build()),
           result -> {
-            failures.recordRejects(lease, copy, result);
+            failures.recordRejects(lease, result);
             queueConflicts(result, isComplete ? Long.MAX_VALUE : lease.cltt());
             if (isActive && result.isAllNew()) {
               updatedLeases.incrementAndGet();

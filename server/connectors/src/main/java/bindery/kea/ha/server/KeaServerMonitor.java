@@ -1,10 +1,10 @@
 package bindery.kea.ha.server;
 
 import bindery.base.Scheduler;
+import bindery.feeder.GapTracker;
 import bindery.kea.ha.server.KeaHaClient.HaStatus;
 import bindery.kea.ha.server.KeaServerPoller.ActiveServer;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
-import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
 import java.time.Duration;

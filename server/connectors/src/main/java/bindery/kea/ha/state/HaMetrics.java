@@ -1,22 +1,13 @@
 package bindery.kea.ha.state;
 
-import bindery.metric.CallbackMetrics;
-import bindery.metric.LogMetrics;
 import io.prometheus.metrics.core.metrics.Counter;
 import io.prometheus.metrics.core.metrics.Gauge;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import io.prometheus.metrics.model.snapshots.CounterSnapshot;
-import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 
-/** Registers and updates the Prometheus metrics of the Kea HA connector. Thread-safe. */
+/** Registers and updates the Prometheus metrics of the Kea HA feeder. Thread-safe. */
 public final class HaMetrics {
-  private static final String REQUESTS = "bindery_kea_requests";
 
   private static final String UPDATED = "updated";
   private static final String REMOVED = "removed";
@@ -25,7 +16,6 @@ public final class HaMetrics {
   private final Counter requests;
   private final Counter leases;
   private final Counter commitWaits;
-  private final Counter gaps;
   private final Counter reconciliations;
   private final Counter rechecks;
   private final Counter unreported;
@@ -39,8 +29,8 @@ public final class HaMetrics {
 
   public HaMetrics(PrometheusRegistry registry) {
     this.registry = registry;
-    LogMetrics.register(new CallbackMetrics(registry, "bindery_kea_"));
-    requests = counter(REQUESTS, "Requests received from Kea, by command.", "command");
+    requests =
+        counter("bindery_kea_requests", "Requests received from Kea, by command.", "command");
     leases =
         counter(
             "bindery_kea_leases",
@@ -52,10 +42,6 @@ public final class HaMetrics {
         counter(
             "bindery_kea_commit_waits",
             "Updates from Kea whose response was set to wait for the commit.");
-    gaps =
-        counter(
-            "bindery_kea_gaps",
-            "Number of times that lease updates from Kea may have been missed.");
     reconciliations =
         counter(
             "bindery_kea_reconciliations",
@@ -112,24 +98,6 @@ public final class HaMetrics {
     return Gauge.builder().name(name).help(help).labelNames(labels).register(registry);
   }
 
-  void registerGapAge(Supplier<Optional<Instant>> since, InstantSource clock) {
-    new CallbackMetrics(registry, "bindery_kea_")
-        .gauge(
-            "gap_seconds",
-            "Seconds since lease updates from Kea may first have been missed; 0 once reconciliation"
-                + " has repaired the gap.",
-            () ->
-                since.get().map(open -> (clock.millis() - open.toEpochMilli()) / 1e3).orElse(0.0));
-  }
-
-  public void registerLag(LongSupplier lagMillis) {
-    new CallbackMetrics(registry, "bindery_kea_")
-        .gauge(
-            "lag_seconds",
-            "Age of the lease updates that are being committed, including their time in Kea's queue.",
-            () -> lagMillis.getAsLong() / 1e3);
-  }
-
   public void countCommitWait() {
     commitWaits.inc();
   }
@@ -138,11 +106,9 @@ public final class HaMetrics {
     requests.labelValues(command).inc();
   }
 
-  /** Returns how many lease updates Kea had sent at a scrape. */
-  public static long leaseUpdates(MetricSnapshots metrics) {
-    return metrics.stream()
-        .filter(metric -> metric.getMetadata().getName().equals(REQUESTS))
-        .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
+  /** Returns how many lease updates Kea has sent. */
+  public long leaseUpdates() {
+    return requests.collect().getDataPoints().stream()
         .filter(point -> "lease6-bulk-apply".equals(point.getLabels().get("command")))
         .mapToLong(point -> (long) point.getValue())
         .sum();
@@ -150,10 +116,6 @@ public final class HaMetrics {
 
   public void countLeases(String outcome, long count) {
     leases.labelValues(outcome).inc(count);
-  }
-
-  void countGap() {
-    gaps.inc();
   }
 
   public void recordReconciliation(

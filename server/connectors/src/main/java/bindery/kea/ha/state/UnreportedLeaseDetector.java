@@ -12,8 +12,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Detects that Kea grants leases without sending updates for them, and then shortens the
  * reconciliation interval. This happens with {@code "send-lease-updates": false}, or if one server
- * of a pair does not list this connector as a peer. The symptom is a new lease that was granted
- * after the previous reconciliation although there was no gap.
+ * of a pair does not list this feeder as a peer. The symptom is a new lease that was granted after
+ * the previous reconciliation although there was no gap.
  *
  * <p>The condition ends after a full interval without such a lease, if updates arrive again. A
  * standby server sends none, so it also counts if the cluster gets a lease from another feeder. If

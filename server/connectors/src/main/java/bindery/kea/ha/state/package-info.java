@@ -1,4 +1,4 @@
-/** Holds what all parts of the HA connector share: its clocks, its gap and its metrics. */
+/** Holds what all parts of the HA feeder share: its clocks, its gap and its metrics. */
 @NullMarked
 package bindery.kea.ha.state;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.kea.ha.FakeKeaHaServer;
-import bindery.kea.ha.HaConnectorFixture;
+import bindery.kea.ha.HaFeederFixture;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -27,13 +27,13 @@ class HaEndpointTest {
   @TempDir private Path directory = Path.of("");
 
   private FakeKeaHaServer kea;
-  private HaConnectorFixture fixture;
+  private HaFeederFixture fixture;
   private long syncs;
 
   @BeforeEach
   void start() throws Exception {
     kea = new FakeKeaHaServer();
-    fixture = new HaConnectorFixture(directory);
+    fixture = new HaFeederFixture(directory);
     fixture.connectAndReconcile(List.of(kea.uri()));
     syncs = fixture.cluster().syncs();
   }
@@ -45,7 +45,7 @@ class HaEndpointTest {
   }
 
   private void awaitReconciliation() {
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> fixture.cluster().syncs() > syncs);
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> fixture.cluster().syncs() > syncs);
   }
 
   @Test
@@ -56,9 +56,9 @@ class HaEndpointTest {
         open.add(fixture.socket());
       }
       Socket last = open.get(CONNECTIONS_MAX);
-      last.setSoTimeout((int) HaConnectorFixture.TIMEOUT.toMillis());
+      last.setSoTimeout((int) HaFeederFixture.TIMEOUT.toMillis());
       assertThat(last.getInputStream().read()).isEqualTo(-1);
-      assertThat(HaConnectorFixture.exchange(open.get(0), "", "{\"command\": \"ha-heartbeat\"}"))
+      assertThat(HaFeederFixture.exchange(open.get(0), "", "{\"command\": \"ha-heartbeat\"}"))
           .startsWith("HTTP/1.1 200");
     } finally {
       for (Socket socket : open) {
@@ -89,7 +89,7 @@ class HaEndpointTest {
     String request = "GET /metrics HTTP/1.1\r\nHost: ::1\r\n\r\n";
     // The requests queue behind an update whose response waits for the commit.
     fixture.cluster().pauseAcks();
-    String update = HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)));
+    String update = HaFeederFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)));
     String first =
         "POST / HTTP/1.1\r\nHost: ::1\r\nContent-Type: application/json\r\nContent-Length: "
             + update.length()
@@ -110,7 +110,7 @@ class HaEndpointTest {
 
   private Socket send(String text) throws IOException {
     Socket socket = fixture.socket();
-    socket.setSoTimeout((int) HaConnectorFixture.TIMEOUT.toMillis());
+    socket.setSoTimeout((int) HaFeederFixture.TIMEOUT.toMillis());
     socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     return socket;
   }

@@ -3,33 +3,28 @@ package bindery.kea.ha.listener;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.Scheduler;
+import bindery.feeder.GapTracker;
 import bindery.http.HostHeaderCheck;
-import bindery.kea.ha.state.GapTracker;
-import bindery.kea.ha.state.HaMetrics;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the timeout of a request, on a channel whose clock the test controls. */
 final class KeaRequestFilterTest {
   private final EmbeddedChannel channel = new EmbeddedChannel();
 
   @BeforeEach
-  void sendRequestHead(@TempDir Path directory) throws IOException {
+  void sendRequestHead() {
     InetSocketAddress listener = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
     channel.freezeTime();
     channel
@@ -38,8 +33,7 @@ final class KeaRequestFilterTest {
             new KeaRequestFilter(
                 new KeaRequestValidator(HostHeaderCheck.forListener(listener)),
                 Optional.empty(),
-                new GapTracker(
-                    directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system())));
+                new GapTracker(Scheduler.system())));
     HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
     head.headers().set("Host", "::1").set("Content-Type", "application/json");
     channel.writeInbound(head);

@@ -7,8 +7,9 @@ import static org.awaitility.Awaitility.await;
 import bindery.apiclient.ServerList;
 import bindery.kea.FakeCluster;
 import bindery.kea.ha.FakeKeaHaServer;
-import bindery.kea.ha.HaConnector;
-import bindery.kea.ha.HaConnectorFixture;
+import bindery.kea.ha.HaFeederFixture;
+import bindery.kea.ha.KeaHaFeeder;
+import bindery.kea.ha.RunningHaFeeder;
 import bindery.kea.ha.server.KeaHaClient;
 import bindery.tls.KeyPairFiles;
 import java.io.IOException;
@@ -32,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests TLS and basic authentication between Kea and the HA connector, over real connections. */
+/** Tests TLS and basic authentication between Kea and the HA feeder, over real connections. */
 @Tag("slow")
 final class HaSecurityTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -94,39 +95,39 @@ final class HaSecurityTest {
   }
 
   private interface Body {
-    void run(HaConnector connector, FakeCluster cluster) throws Exception;
+    void run(RunningHaFeeder feeder, FakeCluster cluster) throws Exception;
   }
 
-  private void withConnector(URI kea, HaSecurity security, Body body) throws Exception {
+  private void withFeeder(URI kea, HaSecurity security, Body body) throws Exception {
     try (FakeCluster cluster = new FakeCluster();
         ServerList servers = new ServerList(List.of(cluster.address()));
         ServerList adminServers = new ServerList(List.of(cluster.address()));
-        HaConnector connector =
-            HaConnector.start(
-                new HaOptions(
-                    "kea1",
-                    "kea-ha",
-                    new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-                    security,
-                    List.of(kea),
-                    CommitWait.AUTO,
-                    Duration.ofSeconds(5),
-                    Duration.ofHours(1),
-                    10,
-                    directory,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Set.of()),
-                servers,
-                adminServers,
-                failure -> {})) {
-      body.run(connector, cluster);
+        RunningHaFeeder feeder =
+            new RunningHaFeeder(
+                new KeaHaFeeder(
+                    new HaOptions(
+                        "kea1",
+                        "kea-ha",
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        security,
+                        List.of(kea),
+                        CommitWait.AUTO,
+                        Duration.ofSeconds(5),
+                        Duration.ofHours(1),
+                        10,
+                        directory,
+                        Optional.empty(),
+                        Optional.empty(),
+                        Set.of()),
+                    servers,
+                    adminServers))) {
+      body.run(feeder, cluster);
     }
   }
 
-  private static HttpResponse<String> post(HaConnector connector, SSLContext tls)
+  private static HttpResponse<String> post(RunningHaFeeder feeder, SSLContext tls)
       throws IOException, InterruptedException {
-    URI uri = URI.create("https://127.0.0.1:" + connector.address().getPort() + "/");
+    URI uri = URI.create("https://127.0.0.1:" + feeder.address().getPort() + "/");
     return HttpClient.newBuilder()
         .sslContext(tls)
         .build()
@@ -136,7 +137,7 @@ final class HaSecurityTest {
                 .header("Content-Type", "application/json")
                 .POST(
                     HttpRequest.BodyPublishers.ofString(
-                        HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)))))
+                        HaFeederFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)))))
                 .build(),
             HttpResponse.BodyHandlers.ofString());
   }
@@ -150,12 +151,12 @@ final class HaSecurityTest {
     HaSecurity security = loadValid(tls(own.certificate(), own.key(), ca, ca));
     try (FakeKeaHaServer kea = FakeKeaHaServer.https(keaContext)) {
       kea.addLease(7);
-      withConnector(
+      withFeeder(
           kea.uri(),
           security,
-          (connector, cluster) -> {
+          (feeder, cluster) -> {
             await().atMost(TIMEOUT).until(() -> cluster.activeLeases().contains(7));
-            HttpResponse<String> response = post(connector, keaContext);
+            HttpResponse<String> response = post(feeder, keaContext);
             assertThat(response.statusCode()).isEqualTo(200);
             assertThat(response.body()).contains("Bulk apply of 1 IPv6 leases completed.");
             assertThat(cluster.activeLeases()).contains(1);
@@ -173,13 +174,13 @@ final class HaSecurityTest {
             Optional.of(ca),
             Optional.of(
                 new KeyPairFiles(certificateFile("stranger"), certificates.key("stranger"))));
-    withConnector(
+    withFeeder(
         URI.create("http://127.0.0.1:9/"),
         security,
-        (connector, cluster) -> {
-          assertThatThrownBy(() -> post(connector, withoutCertificate))
+        (feeder, cluster) -> {
+          assertThatThrownBy(() -> post(feeder, withoutCertificate))
               .isInstanceOf(IOException.class);
-          assertThatThrownBy(() -> post(connector, withUntrustedCertificate))
+          assertThatThrownBy(() -> post(feeder, withUntrustedCertificate))
               .isInstanceOf(IOException.class);
           assertThat(cluster.items()).noneMatch(item -> item.hasExchange());
         });
@@ -189,13 +190,13 @@ final class HaSecurityTest {
   void https_withoutClientCa_acceptsAnyClient() throws Exception {
     HaSecurity security =
         loadValid(tls(certificateFile("own"), certificates.key("own"), null, null));
-    withConnector(
+    withFeeder(
         URI.create("http://127.0.0.1:9/"),
         security,
-        (connector, cluster) ->
+        (feeder, cluster) ->
             assertThat(
                     post(
-                            connector,
+                            feeder,
                             KeaTls.client(
                                 Optional.of(certificateFile("authority")), Optional.empty()))
                         .statusCode())

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests reloading files, such as certificates, while the connector runs. */
+/** Tests reloading files, such as certificates, while the feeder runs. */
 class ReloadingSupplierTest {
   @Test
   void get_fileChanged_reloadsOrKeepsPreviousValueIfInvalid(@TempDir Path directory)

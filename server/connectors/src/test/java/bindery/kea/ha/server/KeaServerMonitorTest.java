@@ -3,10 +3,10 @@ package bindery.kea.ha.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.Scheduler;
+import bindery.feeder.GapTracker;
 import bindery.kea.ha.FakeKeaHaServer;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.kea.ha.options.TrackingLimits;
-import bindery.kea.ha.state.GapTracker;
 import bindery.kea.ha.state.HaMetrics;
 import bindery.kea.ha.state.KeaClock;
 import bindery.tls.CapturedLog;
@@ -22,9 +22,9 @@ class KeaServerMonitorTest {
   @Test
   void poll_lastServerStops_logsNoRecovery(@TempDir Path directory) throws Exception {
     HaMetrics metrics = new HaMetrics(new PrometheusRegistry());
+    GapTracker gaps = new GapTracker(Scheduler.system());
     try (FakeKeaHaServer first = new FakeKeaHaServer();
         FakeKeaHaServer second = new FakeKeaHaServer();
-        GapTracker gaps = new GapTracker(directory, metrics, Scheduler.system());
         CapturedLog log = CapturedLog.of("bindery.kea.ha.server.KeaServerMonitor")) {
       first.pairWith(second);
       second.pairWith(first);

@@ -3,31 +3,34 @@ package bindery.kea.ha.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import bindery.base.Scheduler;
-import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import bindery.feeder.GapTracker;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which time is reported as missing after a wait for the feeder's name. */
-final class GapTrackerTest {
+@SuppressWarnings("try") // a run only needs to be closed
+final class GapFileTest {
   private static final Instant WAIT_BEGAN = Instant.parse("2026-01-01T00:00:00Z");
   private static final Instant FIRST_GRANT = Instant.parse("2026-02-01T00:00:00Z");
 
   @TempDir private Path directory = Path.of("");
 
-  private GapTracker start() throws IOException {
-    return new GapTracker(directory, new HaMetrics(new PrometheusRegistry()), Scheduler.system());
+  private GapTracker gaps = new GapTracker(Scheduler.system());
+
+  private GapFile start() throws IOException {
+    gaps = new GapTracker(Scheduler.system());
+    return GapFile.open(directory, gaps, Scheduler.system());
   }
 
   @Test
   void takeover_movesTheGapToTheFirstUnfedGrant() throws IOException {
-    try (GapTracker gaps = start()) {
+    try (GapFile file = start()) {
       gaps.open("waiting", WAIT_BEGAN);
 
-      gaps.onTakeover(Optional.of(FIRST_GRANT));
+      file.onTakeover(FIRST_GRANT);
 
       assertThat(gaps.currentGap().map(GapTracker.Gap::since)).contains(FIRST_GRANT);
     }
@@ -35,25 +38,25 @@ final class GapTrackerTest {
 
   @Test
   void idleWait_isNotInherited() throws IOException {
-    try (GapTracker gaps = start()) {
+    try (GapFile file = start()) {
       gaps.open("waiting", WAIT_BEGAN);
-      gaps.forgetIdleWait();
+      file.forgetIdleWait();
     }
-    try (GapTracker gaps = start()) {
+    try (GapFile file = start()) {
       assertThat(gaps.currentGap()).isEmpty();
     }
   }
 
   @Test
   void takeover_keepsTheGapOfAnEarlierRun() throws IOException {
-    try (GapTracker gaps = start()) {
+    try (GapFile file = start()) {
       gaps.open("waiting", WAIT_BEGAN);
     }
-    try (GapTracker gaps = start()) {
-      gaps.forgetIdleWait();
+    try (GapFile file = start()) {
+      file.forgetIdleWait();
     }
-    try (GapTracker gaps = start()) {
-      gaps.onTakeover(Optional.of(FIRST_GRANT));
+    try (GapFile file = start()) {
+      file.onTakeover(FIRST_GRANT);
 
       assertThat(gaps.currentGap().map(GapTracker.Gap::since)).contains(WAIT_BEGAN);
     }

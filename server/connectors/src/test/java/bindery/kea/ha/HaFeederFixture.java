@@ -34,8 +34,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Runs an HA connector against a fake cluster and sends it requests as Kea would. */
-public final class HaConnectorFixture implements AutoCloseable {
+/** Runs an HA feeder against a fake cluster and sends it requests as Kea would. */
+public final class HaFeederFixture implements AutoCloseable {
   public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /** A reconciliation interval longer than any test. */
@@ -54,10 +54,9 @@ public final class HaConnectorFixture implements AutoCloseable {
   private final FakeCluster cluster = new FakeCluster();
   private final ServerList servers = new ServerList(List.of(cluster.address()));
   private final ServerList adminServers = new ServerList(List.of(cluster.address()));
-  private final CompletableFuture<ApiException> fatalError = new CompletableFuture<>();
-  private @Nullable HaConnector started;
+  private @Nullable RunningHaFeeder started;
 
-  public HaConnectorFixture(Path directory) throws IOException {
+  public HaFeederFixture(Path directory) throws IOException {
     this.directory = directory;
   }
 
@@ -65,16 +64,16 @@ public final class HaConnectorFixture implements AutoCloseable {
     return cluster;
   }
 
-  /** Completes when the connector is permanently refused. */
+  /** Completes when the feeder is permanently refused. */
   CompletableFuture<ApiException> fatalError() {
-    return fatalError;
+    return feeder().fatalError().thenApply(ApiException.class::cast);
   }
 
-  HaConnector connector() {
+  RunningHaFeeder feeder() {
     return Objects.requireNonNull(started);
   }
 
-  /** Starts a connector for those servers, replacing the previous one. */
+  /** Starts a feeder for those servers, replacing the previous one. */
   void connect(
       List<URI> keaUrls, Duration reconcileEvery, Optional<BasicAuthCredentials> credentials)
       throws IOException {
@@ -92,14 +91,14 @@ public final class HaConnectorFixture implements AutoCloseable {
   private void connect(HaOptions options, TrackingLimits limits) throws IOException {
     disconnect();
     started =
-        HaConnector.start(
-            options,
-            limits,
-            new HttpTransport(options),
-            FeederEnvironment.system(),
-            servers,
-            adminServers,
-            fatalError::complete);
+        new RunningHaFeeder(
+            new KeaHaFeeder(
+                options,
+                limits,
+                new HttpTransport(options),
+                FeederEnvironment.system(),
+                servers,
+                adminServers));
   }
 
   static HaOptions options(
@@ -134,14 +133,14 @@ public final class HaConnectorFixture implements AutoCloseable {
         Set.of());
   }
 
-  /** Starts a connector, without waiting for its first reconciliation. */
-  public void startConnector(List<URI> keaUrls) throws IOException {
+  /** Starts a feeder, without waiting for its first reconciliation. */
+  public void startFeeder(List<URI> keaUrls) throws IOException {
     connect(keaUrls, LONG_INTERVAL, Optional.empty());
   }
 
-  /** Starts a connector and waits for its first reconciliation. */
+  /** Starts a feeder and waits for its first reconciliation. */
   public void connectAndReconcile(List<URI> keaUrls) throws IOException {
-    startConnector(keaUrls);
+    startFeeder(keaUrls);
     awaitNoGap();
   }
 
@@ -163,7 +162,7 @@ public final class HaConnectorFixture implements AutoCloseable {
 
   /** Returns the sum of a gauge or counter; a counter's name has no {@code _total}. */
   double metric(String name) {
-    return connector().metrics().stream()
+    return feeder().metrics().stream()
         .filter(metric -> metric.getMetadata().getName().equals(name))
         .flatMap(metric -> metric.getDataPoints().stream())
         .mapToDouble(
@@ -176,7 +175,7 @@ public final class HaConnectorFixture implements AutoCloseable {
 
   /** Returns the lease counter for an outcome. */
   double leaseCount(String outcome) {
-    return connector().metrics().stream()
+    return feeder().metrics().stream()
         .filter(metric -> metric.getMetadata().getName().equals("bindery_kea_leases"))
         .flatMap(metric -> ((CounterSnapshot) metric).getDataPoints().stream())
         .filter(leases -> outcome.equals(leases.getLabels().get("outcome")))
@@ -185,7 +184,7 @@ public final class HaConnectorFixture implements AutoCloseable {
   }
 
   public Socket socket() throws IOException {
-    InetSocketAddress address = connector().address();
+    InetSocketAddress address = feeder().address();
     return new Socket(address.getAddress(), address.getPort());
   }
 
@@ -234,10 +233,10 @@ public final class HaConnectorFixture implements AutoCloseable {
     ObjectNode arguments = request.putObject("arguments");
     arguments
         .putArray("deleted-leases")
-        .addAll(deleted.stream().map(HaConnectorFixture::toPeerFormat).toList());
+        .addAll(deleted.stream().map(HaFeederFixture::toPeerFormat).toList());
     arguments
         .putArray("leases")
-        .addAll(updated.stream().map(HaConnectorFixture::toPeerFormat).toList());
+        .addAll(updated.stream().map(HaFeederFixture::toPeerFormat).toList());
     request.putArray("service").add("dhcp6");
     return request.toString();
   }

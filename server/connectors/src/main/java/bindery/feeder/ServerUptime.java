@@ -1,4 +1,4 @@
-package bindery.feeder.tail;
+package bindery.feeder;
 
 import java.time.Instant;
 

@@ -1,10 +1,8 @@
-package bindery.kea.ha.feed;
+package bindery.kea.ha;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.kea.ha.FakeKeaHaServer;
-import bindery.kea.ha.HaConnectorFixture;
 import bindery.v1.Coverage;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -12,12 +10,12 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests which times the HA connector confirms to the cluster. */
-final class CoverageSenderTest {
+/** Tests which times the HA feeder confirms to the cluster. */
+final class HaConfirmationTest {
   @Test
   void restartOfKea_isInNoConfirmedTime(@TempDir Path directory) throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
-        HaConnectorFixture fixture = new HaConnectorFixture(directory)) {
+        HaFeederFixture fixture = new HaFeederFixture(directory)) {
       long start = Instant.now().getEpochSecond();
       fixture.connectAndReconcile(List.of(kea.uri()));
       assertThat(awaitCoverageAfter(fixture, start + 1).getSince()).isGreaterThanOrEqualTo(start);
@@ -34,9 +32,9 @@ final class CoverageSenderTest {
   @Test
   void reconciliationAfterGap_isInNoConfirmedTime(@TempDir Path directory) throws Exception {
     try (FakeKeaHaServer kea = new FakeKeaHaServer();
-        HaConnectorFixture fixture = new HaConnectorFixture(directory)) {
+        HaFeederFixture fixture = new HaFeederFixture(directory)) {
       fixture.cluster().pauseAcks();
-      fixture.startConnector(List.of(kea.uri()));
+      fixture.startFeeder(List.of(kea.uri()));
 
       long resumed = fixture.cluster().resumeAcksAfterResyncBegan();
 
@@ -44,9 +42,9 @@ final class CoverageSenderTest {
     }
   }
 
-  private static Coverage awaitCoverageAfter(HaConnectorFixture fixture, long second) {
+  private static Coverage awaitCoverageAfter(HaFeederFixture fixture, long second) {
     return await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(
             () ->
                 fixture.cluster().coverage().stream()

@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the HA connector between a fake Kea server and a fake cluster. */
-class HaConnectorTest {
+/** Tests the HA feeder between a fake Kea server and a fake cluster. */
+class KeaHaFeederTest {
   @TempDir private Path directory = Path.of("");
 
   private FakeKeaHaServer kea;
-  private HaConnectorFixture fixture;
+  private HaFeederFixture fixture;
   private FakeCluster cluster;
 
   @BeforeEach
   void start() throws Exception {
     kea = new FakeKeaHaServer();
-    fixture = new HaConnectorFixture(directory);
+    fixture = new HaFeederFixture(directory);
     cluster = fixture.cluster();
   }
 
@@ -48,7 +48,7 @@ class HaConnectorTest {
   }
 
   private void connect(Optional<BasicAuthCredentials> credentials) throws IOException {
-    fixture.connect(List.of(kea.uri()), HaConnectorFixture.LONG_INTERVAL, credentials);
+    fixture.connect(List.of(kea.uri()), HaFeederFixture.LONG_INTERVAL, credentials);
   }
 
   private void connectAndReconcile() throws IOException {
@@ -60,21 +60,19 @@ class HaConnectorTest {
     connectAndReconcile();
     try (Socket socket = fixture.socket()) {
       JsonNode first =
-          HaConnectorFixture.body(
-              HaConnectorFixture.exchange(
+          HaFeederFixture.body(
+              HaFeederFixture.exchange(
                   socket,
                   "",
-                  HaConnectorFixture.bulkApply(
+                  HaFeederFixture.bulkApply(
                       List.of(), List.of(FakeKeaHaServer.lease(1), FakeKeaHaServer.lease(2)))));
       assertThat(first.path("result").asInt()).isZero();
       assertThat(first.path("text").asText()).isEqualTo("Bulk apply of 2 IPv6 leases completed.");
       assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2);
 
-      HaConnectorFixture.body(
-          HaConnectorFixture.exchange(
-              socket,
-              "",
-              HaConnectorFixture.bulkApply(List.of(FakeKeaHaServer.lease(1)), List.of())));
+      HaFeederFixture.body(
+          HaFeederFixture.exchange(
+              socket, "", HaFeederFixture.bulkApply(List.of(FakeKeaHaServer.lease(1)), List.of())));
       assertThat(cluster.activeLeases()).containsExactly(2);
     }
   }
@@ -84,10 +82,10 @@ class HaConnectorTest {
     connectAndReconcile();
     ObjectNode broken = FakeKeaHaServer.lease(3).put("ip-address", "nowhere");
     JsonNode response =
-        HaConnectorFixture.body(
+        HaFeederFixture.body(
             fixture.post(
                 "",
-                HaConnectorFixture.bulkApply(
+                HaFeederFixture.bulkApply(
                     List.of(),
                     List.of(
                         FakeKeaHaServer.lease(0xbad & 0xffff), broken, FakeKeaHaServer.lease(4)))));
@@ -105,14 +103,14 @@ class HaConnectorTest {
     for (int number = 1; number <= 3; number++) {
       kea.addLease(number);
       JsonNode response =
-          HaConnectorFixture.body(
+          HaFeederFixture.body(
               fixture.post(
                   "",
-                  HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(number)))));
+                  HaFeederFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(number)))));
       assertThat(response.path("result").asInt()).isZero();
     }
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(directory.resolve("gap"))
@@ -151,7 +149,7 @@ class HaConnectorTest {
     cluster.loseRejection();
     connect(Optional.empty());
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> cluster.lastEndSyncAfter(syncsBefore).isPresent());
 
     assertThat(cluster.lastEndSyncAfter(syncsBefore).orElseThrow().getIncomplete()).isTrue();
@@ -169,12 +167,12 @@ class HaConnectorTest {
     fixture.sendUpdate(List.of(), List.of(rejected, ofSameExchange));
     cluster.resumeAcks();
 
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> fixture.leaseCount("rejected") == 2);
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> fixture.leaseCount("rejected") == 2);
   }
 
   private void awaitPage(String path, String... fragments) {
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .untilAsserted(
             () ->
                 assertThat(send("GET " + path + " HTTP/1.1\r\nConnection: close", ""))
@@ -193,7 +191,7 @@ class HaConnectorTest {
         FakeKeaHaServer.lease(2).put("cltt", System.currentTimeMillis() / 1_000 + 1));
     kea.addLease(4);
 
-    fixture.connector().requestReconciliation();
+    fixture.feeder().reload();
 
     awaitPage(
         "/metrics",
@@ -214,7 +212,7 @@ class HaConnectorTest {
     awaitPage("/metrics", "bindery_kea_last_reconciliation_failed 1.0");
     kea.leases.clear();
 
-    fixture.connector().requestReconciliation();
+    fixture.feeder().reload();
 
     awaitPage("/status", "last reconciliation: complete\n", "gap: none");
   }
@@ -224,7 +222,7 @@ class HaConnectorTest {
     connectAndReconcile();
     kea.setFailing(true);
 
-    fixture.connector().requestReconciliation();
+    fixture.feeder().reload();
 
     awaitPage("/metrics", "bindery_kea_up 0.0", "bindery_kea_unreachable_servers 1.0");
     awaitPage("/status", "next reconciliation: requested");
@@ -248,7 +246,7 @@ class HaConnectorTest {
     kea.leases.remove(FakeKeaHaServer.address(2));
     kea.restart();
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> cluster.activeLeases().equals(Set.of(1, 3, 4, 5, 7)));
   }
 
@@ -261,7 +259,7 @@ class HaConnectorTest {
     kea.restart();
     long requestsBefore = kea.commandCount("lease6-get-page");
     await()
-        .atMost(HaConnectorFixture.TIMEOUT)
+        .atMost(HaFeederFixture.TIMEOUT)
         .until(() -> kea.commandCount("lease6-get-page") >= requestsBefore + 2);
     assertThat(cluster.activeLeases()).containsExactly(1);
     assertThat(directory.resolve("gap")).content().contains("restarted at");
@@ -276,7 +274,7 @@ class HaConnectorTest {
     kea.addLease(1);
     connectAndReconcile();
     cluster.restore();
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(1));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(1));
     fixture.awaitNoGap();
   }
 
@@ -284,7 +282,7 @@ class HaConnectorTest {
   void feeder_fenced_reportsFatalError() throws Exception {
     connectAndReconcile();
     cluster.fence();
-    await().atMost(HaConnectorFixture.TIMEOUT).until(fixture.fatalError()::isDone);
+    await().atMost(HaFeederFixture.TIMEOUT).until(fixture.fatalError()::isDone);
     assertThat(fixture.fatalError().get().kind()).isEqualTo(ApiException.Kind.FENCED);
   }
 
@@ -298,7 +296,7 @@ class HaConnectorTest {
               connectAndReconcile();
               return true;
             });
-    new Thread(connecting, "connector").start();
+    new Thread(connecting, "feeder").start();
     await().until(() -> cluster.refusedStreams() >= 2);
     cluster.accept();
     assertThat(connecting.get(2, TimeUnit.MINUTES)).isTrue();
@@ -315,10 +313,10 @@ class HaConnectorTest {
     connectAndReconcile();
     ObjectNode lease = FakeKeaHaServer.lease(9);
     kea.leases.put(FakeKeaHaServer.address(9), lease);
-    fixture.post("", HaConnectorFixture.bulkApply(List.of(), List.of(lease)));
+    fixture.post("", HaFeederFixture.bulkApply(List.of(), List.of(lease)));
     // arrived out of order: Kea holds the lease
-    fixture.post("", HaConnectorFixture.bulkApply(List.of(lease), List.of()));
-    await().atMost(HaConnectorFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
+    fixture.post("", HaFeederFixture.bulkApply(List.of(lease), List.of()));
+    await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.activeLeases().contains(9));
   }
 
   @Test
@@ -354,7 +352,7 @@ class HaConnectorTest {
 
   private String send(String head, String body) throws IOException {
     try (Socket socket = fixture.socket()) {
-      socket.setSoTimeout((int) HaConnectorFixture.TIMEOUT.toMillis());
+      socket.setSoTimeout((int) HaFeederFixture.TIMEOUT.toMillis());
       socket
           .getOutputStream()
           .write(
@@ -368,7 +366,7 @@ class HaConnectorTest {
   @Test
   void requests_thatABrowserSends_areRefusedAndChangeNothing() throws Exception {
     connectAndReconcile();
-    String lease = HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)));
+    String lease = HaFeederFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(1)));
     String post = "POST / HTTP/1.1\r\nHost: 127.0.0.1:8765";
     String json = "\r\nContent-Type: application/json";
     Map<String, String> refused =
@@ -394,9 +392,9 @@ class HaConnectorTest {
       String response = send(entry.getKey(), lease);
       assertThat(response).as(entry.getKey()).startsWith("HTTP/1.1 " + entry.getValue());
       assertThat(response).doesNotContainIgnoringCase("access-control");
-      assertThat(HaConnectorFixture.body(response).path("result").asInt())
+      assertThat(HaFeederFixture.body(response).path("result").asInt())
           .isEqualTo(Integer.parseInt(entry.getValue()));
-      assertThat(HaConnectorFixture.body(response).path("text").asText()).contains("expected");
+      assertThat(HaFeederFixture.body(response).path("text").asText()).contains("expected");
     }
     assertThat(cluster.activeLeases()).isEmpty();
     assertThat(directory.resolve("gap")).doesNotExist();
@@ -411,8 +409,8 @@ class HaConnectorTest {
       String response =
           send(
               "POST / HTTP/1.1\r\nConnection: close" + host + "\r\nContent-Type: application/json",
-              HaConnectorFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(++number))));
-      assertThat(HaConnectorFixture.body(response).path("result").asInt()).as(host).isZero();
+              HaFeederFixture.bulkApply(List.of(), List.of(FakeKeaHaServer.lease(++number))));
+      assertThat(HaFeederFixture.body(response).path("result").asInt()).as(host).isZero();
     }
     assertThat(cluster.activeLeases()).containsExactlyInAnyOrder(1, 2, 3, 4);
   }
@@ -420,21 +418,18 @@ class HaConnectorTest {
   @Test
   void otherCommands_areAnsweredAsABackupWould() throws Exception {
     connect(Optional.empty());
-    assertThat(
-            HaConnectorFixture.body(fixture.post("", "{ \"command\": \"status-get\" }")).toString())
+    assertThat(HaFeederFixture.body(fixture.post("", "{ \"command\": \"status-get\" }")).toString())
         .contains("\"ha-mode\":\"passive-backup\"", "\"role\":\"backup\"", "\"uptime\":");
     assertThat(
-            HaConnectorFixture.body(fixture.post("", "{ \"command\": \"list-commands\" }"))
-                .toString())
+            HaFeederFixture.body(fixture.post("", "{ \"command\": \"list-commands\" }")).toString())
         .contains("lease6-bulk-apply");
     assertThat(
-            HaConnectorFixture.body(fixture.post("", "{ \"command\": \"dhcp-disable\" }"))
+            HaFeederFixture.body(fixture.post("", "{ \"command\": \"dhcp-disable\" }"))
                 .path("result")
                 .asInt())
         .isZero();
     assertThat(
-            HaConnectorFixture.body(fixture.post("", "{ \"command\": \"lease6-wipe\" }"))
-                .toString())
+            HaFeederFixture.body(fixture.post("", "{ \"command\": \"lease6-wipe\" }")).toString())
         .isEqualTo("{\"result\":2,\"text\":\"'lease6-wipe' command not supported.\"}");
     for (String invalid :
         List.of(
@@ -443,7 +438,7 @@ class HaConnectorTest {
             "7",
             "\u0000",
             "{ \"command\": \"lease6-bulk-apply\", \"arguments\": { \"leases\": 7 } }")) {
-      assertThat(HaConnectorFixture.body(fixture.post("", invalid)).path("result").asInt())
+      assertThat(HaFeederFixture.body(fixture.post("", invalid)).path("result").asInt())
           .as(invalid)
           .isPositive();
     }
