@@ -3,7 +3,6 @@ package bindery.kea.csv;
 import bindery.kea.lease.KeaCsvEscapes;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.lease.RelayInfoParser;
-import bindery.kea.lease.RelayInfoScanner;
 import bindery.kea.lease.RelayVariables;
 import bindery.v1.RelayHop;
 import java.nio.charset.StandardCharsets;
@@ -148,9 +147,6 @@ final class LeaseRowCells {
     if (index >= count || starts[index] == end(index)) {
       return List.of();
     }
-    List<RelayHop> relays = RelayInfoScanner.relays(row, starts[index], end(index), variables);
-    return relays != null
-        ? relays
-        : RelayInfoParser.relays(KeaCsvEscapes.unescape(text("user_context")), variables);
+    return RelayInfoParser.relays(KeaCsvEscapes.unescape(text("user_context")), variables);
   }
 }

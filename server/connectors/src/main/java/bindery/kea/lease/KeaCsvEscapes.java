@@ -1,7 +1,7 @@
 package bindery.kea.lease;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * Decodes the escapes in the {@code hostname} and {@code user_context} columns of a Kea lease file.
@@ -19,22 +19,20 @@ public final class KeaCsvEscapes {
 
   /** Unescapes a cell that was read as ISO 8859-1. */
   public static byte[] unescape(String cell) {
-    int escape = cell.indexOf(ESCAPE);
-    if (escape < 0) {
-      return cell.getBytes(StandardCharsets.ISO_8859_1);
-    }
-    ByteArrayOutputStream decoded = new ByteArrayOutputStream(cell.length());
-    int index = 0;
-    while (index < cell.length()) {
-      int value = cell.startsWith(ESCAPE, index) ? hexByteAt(cell, index + ESCAPE.length()) : -1;
+    byte[] bytes = cell.getBytes(StandardCharsets.ISO_8859_1);
+    int length = 0;
+    int from = 0; // the start of the literal text that is not yet copied
+    for (int at = cell.indexOf(ESCAPE); at >= 0; at = cell.indexOf(ESCAPE, at + 1)) {
+      int value = hexByteAt(cell, at + ESCAPE.length());
       if (value >= 0) {
-        decoded.write(value);
-        index += ESCAPE.length() + 2;
-      } else {
-        decoded.write(cell.charAt(index++));
+        System.arraycopy(bytes, from, bytes, length, at - from);
+        length += at - from;
+        bytes[length++] = (byte) value;
+        from = at + ESCAPE.length() + 2;
       }
     }
-    return decoded.toByteArray();
+    System.arraycopy(bytes, from, bytes, length, bytes.length - from);
+    return Arrays.copyOf(bytes, length + bytes.length - from);
   }
 
   // Returns -1 unless two hexadecimal digits follow.

@@ -4,12 +4,15 @@ import bindery.kea.syntax.JsonText;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.v1.RelayHop;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
-import java.nio.charset.CharacterCodingException;
+import com.google.protobuf.UnsafeByteOperations;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,109 +33,184 @@ import java.util.Map;
  * Other keys belong to other hooks.
  */
 public final class RelayInfoParser {
-  // Trailing tokens reveal a truncated row that is joined with the next one.
-  private static final JsonMapper MAPPER =
-      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+  private static final int HOP_COUNT_MAX = 255;
 
-  private RelayInfoParser() {}
+  // Streaming, because a tree would be much of the cost of a row.
+  private final JsonParser json;
+  private final Map<String, String> variableValues = new HashMap<>();
+  private List<RelayHop> hops = List.of();
+
+  private RelayInfoParser(JsonParser json) {
+    this.json = json;
+  }
 
   /**
    * Returns the relays, outermost first; empty if the context is absent or has none.
    *
-   * @param json the unescaped JSON text
+   * @param text the unescaped JSON text
    * @throws MalformedLeaseException if the text is not a JSON object or the relays are invalid
    */
-  public static List<RelayHop> relays(byte[] json, RelayVariables variables)
+  public static List<RelayHop> relays(byte[] text, RelayVariables variables)
       throws MalformedLeaseException {
-    if (json.length == 0) {
+    if (text.length == 0) {
       return List.of();
     }
-    return relays(parseJson(json), variables);
+    try (JsonParser json = MAPPER.createParser(JsonText.decodeUtf8(text))) {
+      return new RelayInfoParser(json).readContext(variables);
+    } catch (IOException e) {
+      throw notJson(e);
+    }
   }
 
+  /** Does the same for a parsed context. One that is no object has no relays. */
   public static List<RelayHop> relays(JsonNode context, RelayVariables variables)
       throws MalformedLeaseException {
-    JsonNode isc = context.path("ISC");
-    Map<String, String> values = new HashMap<>();
-    isc.path("binding-variables")
-        .properties()
-        .forEach(each -> values.put(each.getKey(), each.getValue().asText()));
-    return variables.correct(storedRelays(isc), values);
-  }
-
-  private static List<RelayHop> storedRelays(JsonNode isc) throws MalformedLeaseException {
-    JsonNode list = isc.has("relay-info") ? isc.get("relay-info") : isc.path("relays");
-    if (list.isMissingNode()) {
+    if (!context.isObject()) {
       return List.of();
     }
-    if (!list.isArray()) {
+    try (JsonParser json = context.traverse()) {
+      return new RelayInfoParser(json).readContext(variables);
+    } catch (IOException e) {
+      throw notJson(e);
+    }
+  }
+
+  // The input is in memory, so any other error is from the decoding.
+  private static MalformedLeaseException notJson(IOException cause) {
+    String reason =
+        cause instanceof JsonProcessingException syntax
+            ? JsonText.describeError(syntax) + " (expected { \"ISC\": ... })"
+            : "invalid UTF-8";
+    return new MalformedLeaseException("user_context: not JSON: " + reason, cause);
+  }
+
+  private List<RelayHop> readContext(RelayVariables variables)
+      throws IOException, MalformedLeaseException {
+    if (json.nextToken() != JsonToken.START_OBJECT) {
+      throw new MalformedLeaseException(
+          "user_context: not a JSON object (expected { \"ISC\": ... })");
+    }
+    while (nextField()) {
+      if (json.currentName().equals("ISC") && json.isExpectedStartObjectToken()) {
+        readIsc();
+      }
+      json.skipChildren();
+    }
+    // A trailing token reveals a truncated row that is joined with the next one.
+    if (json.nextToken() != null) {
+      throw new JsonParseException(json, "Trailing token after the object");
+    }
+    return variables.correct(hops, variableValues);
+  }
+
+  /** Moves to the value of the object's next field; false at the end of the object. */
+  private boolean nextField() throws IOException {
+    return json.nextToken() == JsonToken.FIELD_NAME && json.nextToken() != null;
+  }
+
+  private void readIsc() throws IOException, MalformedLeaseException {
+    boolean hasNewKey = false;
+    while (nextField()) {
+      String key = json.currentName();
+      if (key.equals("relay-info") || (key.equals("relays") && !hasNewKey)) {
+        hasNewKey = key.equals("relay-info");
+        readHops();
+      } else if (key.equals("binding-variables") && json.isExpectedStartObjectToken()) {
+        while (nextField()) {
+          variableValues.put(json.currentName(), readText());
+        }
+      }
+      json.skipChildren();
+    }
+  }
+
+  private String readText() throws IOException {
+    String text = json.currentToken().isScalarValue() ? json.getText() : "";
+    json.skipChildren();
+    return text;
+  }
+
+  private void readHops() throws IOException, MalformedLeaseException {
+    if (!json.isExpectedStartArrayToken()) {
       throw new MalformedLeaseException(
           "user_context: the relay information is not a list (expected [ {...} ])");
     }
-    List<RelayHop> hops = new ArrayList<>();
-    for (JsonNode hop : list) {
-      hops.add(parseHop(hop, "user_context: relay " + (hops.size() + 1)));
+    hops = new ArrayList<>(2);
+    while (json.nextToken() != JsonToken.END_ARRAY) {
+      hops.add(readHop());
     }
-    return hops;
   }
 
-  private static JsonNode parseJson(byte[] json) throws MalformedLeaseException {
-    try {
-      JsonNode context = MAPPER.readTree(JsonText.decodeUtf8(json));
-      if (context.isObject()) {
-        return context;
+  private RelayHop readHop() throws IOException, MalformedLeaseException {
+    RelayHop.Builder hop = RelayHop.newBuilder();
+    boolean hasCount = false;
+    boolean isObject = json.isExpectedStartObjectToken();
+    while (isObject && nextField()) {
+      switch (json.currentName()) {
+        case "hop" -> {
+          hop.setHopCount(readHopCount());
+          hasCount = true;
+        }
+        case "link" -> hop.setLinkAddress(readAddress("link"));
+        case "peer" -> hop.setPeerAddress(readAddress("peer"));
+        case "options" -> hop.setOptions(readOptions());
+        default -> json.skipChildren();
       }
-    } catch (JsonProcessingException e) {
-      throw new MalformedLeaseException(
-          "user_context: not JSON: " + JsonText.describeError(e) + " (expected { \"ISC\": ... })",
-          e);
-    } catch (CharacterCodingException e) {
-      throw new MalformedLeaseException("user_context: not JSON: invalid UTF-8", e);
     }
-    throw new MalformedLeaseException(
-        "user_context: not a JSON object (expected { \"ISC\": ... })");
+    if (!hasCount) {
+      throw invalidHopCount("missing");
+    }
+    if (hop.getLinkAddress().isEmpty() || hop.getPeerAddress().isEmpty()) {
+      throw invalidAddress(hop.getLinkAddress().isEmpty() ? "link" : "peer", "missing");
+    }
+    return hop.build();
   }
 
-  private static RelayHop parseHop(JsonNode hop, String location) throws MalformedLeaseException {
-    JsonNode count = hop.path("hop");
-    if (!count.canConvertToInt() || count.intValue() < 0 || count.intValue() > 255) {
-      throw new MalformedLeaseException(
-          location + ": hop is " + JsonText.abbreviate(count) + " (expected a number in 0..255)");
+  private int readHopCount() throws IOException, MalformedLeaseException {
+    double count = json.currentToken().isNumeric() ? json.getDoubleValue() : -1;
+    if (count < 0 || count > HOP_COUNT_MAX) {
+      throw invalidHopCount(describeValue());
     }
-    return RelayHop.newBuilder()
-        .setHopCount(count.intValue())
-        .setLinkAddress(parseAddress(hop, location, "link"))
-        .setPeerAddress(parseAddress(hop, location, "peer"))
-        .setOptions(options(hop.path("options"), location))
-        .build();
+    return (int) count;
   }
 
-  private static ByteString parseAddress(JsonNode hop, String location, String key)
-      throws MalformedLeaseException {
-    JsonNode text = hop.path(key);
-    if (!text.isTextual()) {
-      throw new MalformedLeaseException(
-          "%s: %s is %s (expected an IPv6 address)"
-              .formatted(location, key, JsonText.abbreviate(text)));
+  private ByteString readAddress(String key) throws IOException, MalformedLeaseException {
+    if (json.currentToken() != JsonToken.VALUE_STRING) {
+      throw invalidAddress(key, describeValue());
     }
     try {
-      return ByteString.copyFrom(Ipv6Address.parse(text.textValue()).toArray());
+      return UnsafeByteOperations.unsafeWrap(Ipv6Address.parse(json.getText()).toArray());
     } catch (IllegalArgumentException e) {
-      throw new MalformedLeaseException(location + ": " + key + ": " + e.getMessage(), e);
+      throw new MalformedLeaseException(location() + key + ": " + e.getMessage(), e);
     }
   }
 
-  private static ByteString options(JsonNode options, String location)
-      throws MalformedLeaseException {
-    if (options.isMissingNode()) {
-      return ByteString.EMPTY;
-    }
-    String text = options.asText();
+  private ByteString readOptions() throws IOException, MalformedLeaseException {
+    String text = readText();
     String digits = text.startsWith("0x") || text.startsWith("0X") ? text.substring(2) : text;
     try {
-      return ByteString.copyFrom(Bytes.parseHex(digits).toArray());
+      return UnsafeByteOperations.unsafeWrap(Bytes.parseHex(digits).toArray());
     } catch (IllegalArgumentException e) {
-      throw new MalformedLeaseException(location + ": options: " + e.getMessage(), e);
+      throw new MalformedLeaseException(location() + "options: " + e.getMessage(), e);
     }
+  }
+
+  private String describeValue() throws IOException {
+    return JsonText.abbreviate(MAPPER.readTree(json));
+  }
+
+  private MalformedLeaseException invalidHopCount(String found) {
+    return new MalformedLeaseException(
+        location() + "hop is " + found + " (expected a number in 0..255)");
+  }
+
+  private MalformedLeaseException invalidAddress(String key, String found) {
+    return new MalformedLeaseException(
+        location() + key + " is " + found + " (expected an IPv6 address)");
+  }
+
+  private String location() {
+    return "user_context: relay " + (hops.size() + 1) + ": ";
   }
 }

@@ -3,17 +3,31 @@ package bindery.kea.lease;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.kea.csv.KeaCsvRows;
+import bindery.kea.syntax.JsonText;
 import bindery.model.Bytes;
 import bindery.v1.RelayHop;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class RelayInfoParserTest {
+  private static final String REPLACEMENTS = "\"\\&,:{}] 09afFgx.\0\u00ff";
+  private static final JsonMapper STRICT =
+      JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build();
+
   private static List<RelayHop> relays(String json) throws MalformedLeaseException {
     return RelayInfoParser.relays(json.getBytes(StandardCharsets.UTF_8), RelayVariables.NONE);
   }
@@ -65,6 +79,59 @@ final class RelayInfoParserTest {
                     "{ \"ISC\": { \"relays\": [ { \"hop\": 0, \"link\": \"::1\", \"peer\":"
                         + " \"::2\", \"options\": \"0x00350\" } ] } }"))
         .hasMessageContaining("relay 1: options: invalid hexadecimal value");
+  }
+
+  static Stream<String> keaContexts() {
+    return Stream.of(
+        KeaCsvRows.CONTEXT,
+        KeaCsvRows.CONTEXT.replace(
+            "\"relay-info",
+            "\"binding-variables\": { \"v0\": \"::1/fe80::2/0A/\"&#x2c \"v1\": \"///\" }&#x2c \"relay-info"),
+        "{ \"ISC\": { \"relays\": [ { \"hop\": 1&#x2c \"link\": \"::\"&#x2c \"options\": \"0x00aB\""
+            + "&#x2c \"peer\": \"2001:db8::2\" }&#x2c { \"hop\": 0&#x2c \"link\": \"2001:db8:a::1\""
+            + "&#x2c \"peer\": \"fe80::1\" } ] } }");
+  }
+
+  @ParameterizedTest
+  @Tag("slow")
+  @MethodSource("keaContexts")
+  void relays_anyCharacterChanged_areTheSameFromTheTextAndFromItsTree(String cell) {
+    assertThat(fromText(KeaCsvEscapes.unescape(cell)))
+        .hasValueSatisfying(hops -> assertThat(hops).isNotEmpty());
+    for (int i = 0; i <= cell.length(); i++) {
+      String before = cell.substring(0, i);
+      String after = cell.substring(Math.min(i + 1, cell.length()));
+      assertAgrees(before + after);
+      assertAgrees(before + " ");
+      for (int j = 0; j < REPLACEMENTS.length(); j++) {
+        assertAgrees(before + REPLACEMENTS.charAt(j) + after);
+        assertAgrees(before + REPLACEMENTS.charAt(j) + cell.substring(i));
+      }
+    }
+  }
+
+  private static void assertAgrees(String cell) {
+    byte[] text = KeaCsvEscapes.unescape(cell);
+    assertThat(fromText(text)).as(cell).isEqualTo(fromTree(text));
+  }
+
+  private static Optional<List<RelayHop>> fromText(byte[] text) {
+    try {
+      return Optional.of(RelayInfoParser.relays(text, RelayVariablesTest.VARIABLES));
+    } catch (MalformedLeaseException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<List<RelayHop>> fromTree(byte[] text) {
+    try {
+      JsonNode tree = STRICT.readTree(JsonText.decodeUtf8(text));
+      return tree.isObject()
+          ? Optional.of(RelayInfoParser.relays(tree, RelayVariablesTest.VARIABLES))
+          : Optional.empty();
+    } catch (IOException | MalformedLeaseException e) {
+      return Optional.empty();
+    }
   }
 
   @ParameterizedTest
