@@ -15,6 +15,7 @@ import bindery.v1.EndSync;
 import bindery.v1.FeedGrpc;
 import bindery.v1.FeedRequest;
 import bindery.v1.FeedResponse;
+import bindery.v1.Finding;
 import bindery.v1.Item;
 import bindery.v1.ItemResult;
 import bindery.v1.ItemResult.Outcome;
@@ -27,6 +28,8 @@ import bindery.v1.Opened;
 import bindery.v1.PutLinkRequest;
 import bindery.v1.PutLinkResponse;
 import bindery.v1.RejectReason;
+import bindery.v1.ReportFindingsRequest;
+import bindery.v1.ReportFindingsResponse;
 import bindery.v1.StatusRequest;
 import bindery.v1.StatusResponse;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -97,6 +100,8 @@ public final class FakeCluster implements AutoCloseable {
   private final Server server;
   private final AtomicInteger refusedStreams = new AtomicInteger();
   private volatile Status refusal = Status.OK;
+
+  private volatile List<Finding> findings = List.of();
 
   public FakeCluster() throws IOException {
     server =
@@ -393,6 +398,11 @@ public final class FakeCluster implements AutoCloseable {
     }
   }
 
+  /** Returns the findings that a feeder has last reported. */
+  public List<Finding> findings() {
+    return findings;
+  }
+
   private final class Feed extends FeedGrpc.FeedImplBase {
     @Override
     public StreamObserver<FeedRequest> stream(StreamObserver<FeedResponse> responses) {
@@ -419,6 +429,14 @@ public final class FakeCluster implements AutoCloseable {
           responses.onCompleted();
         }
       };
+    }
+
+    @Override
+    public void reportFindings(
+        ReportFindingsRequest request, StreamObserver<ReportFindingsResponse> response) {
+      findings = request.getFindingsList();
+      response.onNext(ReportFindingsResponse.getDefaultInstance());
+      response.onCompleted();
     }
 
     @Override

@@ -16,8 +16,10 @@ import bindery.kea.check.HaPeerChecks;
 import bindery.kea.check.KeaChecker;
 import bindery.kea.check.LeaseFileChecks;
 import bindery.kea.config.KeaConfigMonitor;
+import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.feed.HaFeed;
 import bindery.kea.ha.listener.HaListener;
+import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.reconcile.ReconciliationReporter;
@@ -33,7 +35,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
@@ -64,6 +68,7 @@ public final class KeaHaFeeder implements LongRunningFeeder {
   private final HaOptions options;
   private final HaTransport transport;
   private final FeederEnvironment environment;
+  private final List<KeaClient> keaClients;
   private final KeaConfigMonitor config;
   private final FeederRuntime runtime;
   private final HaContext context;
@@ -111,7 +116,7 @@ public final class KeaHaFeeder implements LongRunningFeeder {
     this.environment = environment;
     Scheduler scheduler = environment.scheduler();
     Path directory = options.stateDirectory();
-    List<KeaClient> keaClients = options.keaUrls().stream().map(transport::clientFor).toList();
+    keaClients = options.keaUrls().stream().map(transport::clientFor).toList();
     config =
         new KeaConfigMonitor(
             options.controlSocket(),
@@ -255,6 +260,7 @@ public final class KeaHaFeeder implements LongRunningFeeder {
             Optional.of(options.stateDirectory().resolve("checks")),
             context.scheduler()::nanoTime);
     checker.includeProblems(engine.missed()::problems);
+    checker.includeProblems(this::findRefusedPasswords);
     KeaTasks tasks =
         new KeaTasks(
             runtime,
@@ -275,6 +281,20 @@ public final class KeaHaFeeder implements LongRunningFeeder {
         });
   }
 
+  private Map<KeaRequirement, String> findRefusedPasswords() {
+    Map<KeaRequirement, String> problems = new EnumMap<>(KeaRequirement.class);
+    List<String> refusing =
+        keaClients.stream().filter(KeaClient::hasRefusedPassword).map(KeaClient::name).toList();
+    if (!refusing.isEmpty()) {
+      problems.put(KeaRequirement.KEA_PASSWORD, HaPeerChecks.describeRefusedPassword(refusing));
+    }
+    if (context.refusedPassword().isCurrent()) {
+      problems.put(
+          KeaRequirement.FEEDER_PASSWORD, "the feeder refuses the password that Kea sends");
+    }
+    return problems;
+  }
+
   // A configuration from Kea's HA listener may name the files of another host.
   private Path locateLeaseFile() throws IOException, InterruptedException {
     if (options.configuration().isEmpty() && options.controlSocket().isEmpty()) {
@@ -293,6 +313,14 @@ public final class KeaHaFeeder implements LongRunningFeeder {
         runtime.items().revision(),
         SWEEP_COUNT_TIMEOUT,
         context.scheduler());
+  }
+
+  /** Also reads the password files again. */
+  @Override
+  public void reload() {
+    options.security().requiredCredentials().ifPresent(BasicAuthCredentials::reload);
+    options.security().keaCredentials().ifPresent(BasicAuthCredentials::reload);
+    LongRunningFeeder.super.reload();
   }
 
   @Override

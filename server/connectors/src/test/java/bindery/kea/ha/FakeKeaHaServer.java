@@ -51,6 +51,7 @@ public final class FakeKeaHaServer implements AutoCloseable {
   private volatile int clockAheadSeconds;
   private volatile String partner = "";
   private volatile boolean failsAllCommands;
+  private volatile String authorization = "";
   private volatile boolean isTextOrder;
   private volatile int leaseRefusal = FORBIDDEN;
   private volatile boolean failsPages;
@@ -185,7 +186,21 @@ public final class FakeKeaHaServer implements AutoCloseable {
     leases.put(address(number), lease(number));
   }
 
+  /** Makes the server refuse every request without this Authorization header. */
+  public void requireAuthorization(String header) {
+    authorization = header;
+  }
+
   private void serve(HttpExchange exchange) throws IOException {
+    String given = exchange.getRequestHeaders().getFirst("Authorization");
+    if (!authorization.isEmpty() && !authorization.equals(given)) {
+      byte[] refusal =
+          "{ \"result\": 401, \"text\": \"Unauthorized\" }".getBytes(StandardCharsets.UTF_8);
+      exchange.sendResponseHeaders(401, refusal.length);
+      exchange.getResponseBody().write(refusal);
+      exchange.close();
+      return;
+    }
     JsonNode request = MAPPER.readTree(exchange.getRequestBody());
     String command = request.path("command").asText();
     commands.add(command);

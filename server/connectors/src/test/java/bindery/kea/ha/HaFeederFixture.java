@@ -80,11 +80,23 @@ public final class HaFeederFixture implements AutoCloseable {
     connect(options(directory, keaUrls, reconcileEvery, credentials), FREQUENT_POLLS);
   }
 
+  void connect(URI keaUrl, HaSecurity security) throws IOException {
+    connect(
+        options(
+            directory,
+            List.of(keaUrl),
+            LONG_INTERVAL,
+            security,
+            CommitWait.AUTO,
+            SMALL_PAGE_LEASES),
+        FREQUENT_POLLS);
+  }
+
   void connect(URI keaUrl, CommitWait commitWait, TrackingLimits limits, int pageLeases)
       throws IOException {
     connect(
         options(
-            directory, List.of(keaUrl), LONG_INTERVAL, Optional.empty(), commitWait, pageLeases),
+            directory, List.of(keaUrl), LONG_INTERVAL, HaSecurity.INSECURE, commitWait, pageLeases),
         limits);
   }
 
@@ -107,21 +119,26 @@ public final class HaFeederFixture implements AutoCloseable {
       Duration reconcileEvery,
       Optional<BasicAuthCredentials> credentials) {
     return options(
-        directory, keaUrls, reconcileEvery, credentials, CommitWait.AUTO, SMALL_PAGE_LEASES);
+        directory,
+        keaUrls,
+        reconcileEvery,
+        new HaSecurity(null, credentials, null, Optional.empty(), FeederTlsFiles.NONE),
+        CommitWait.AUTO,
+        SMALL_PAGE_LEASES);
   }
 
   private static HaOptions options(
       Path directory,
       List<URI> keaUrls,
       Duration reconcileEvery,
-      Optional<BasicAuthCredentials> credentials,
+      HaSecurity security,
       CommitWait commitWait,
       int pageLeases) {
     return new HaOptions(
         "kea1",
         "kea-ha",
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
-        new HaSecurity(null, credentials, null, Optional.empty(), FeederTlsFiles.NONE),
+        security,
         keaUrls,
         commitWait,
         Duration.ofMillis(300),

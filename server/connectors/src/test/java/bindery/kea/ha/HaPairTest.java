@@ -14,6 +14,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the HA feeder with a Kea pair that goes through partitions, failures and restarts. */
 @Tag("slow")
@@ -58,10 +60,11 @@ class HaPairTest extends HaPairTestBase {
   }
 
   // For example, both servers restarted and one does not come back.
-  @Test
-  void pair_noServerActive_endsFirstSyncAsIncomplete() throws Exception {
+  @ParameterizedTest
+  @ValueSource(strings = {"waiting", "down"})
+  void pair_noServerActive_endsFirstSyncAsIncomplete(String state) throws Exception {
     first.stop();
-    second.setStates("waiting");
+    second.setStates(state);
     second.addLease(2);
     connect();
     await().atMost(HaFeederFixture.TIMEOUT).until(() -> cluster.lastEndSync().isPresent());

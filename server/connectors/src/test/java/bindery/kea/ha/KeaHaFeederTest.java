@@ -13,6 +13,7 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -340,7 +341,10 @@ class KeaHaFeederTest {
 
   @Test
   void credentials_configured_areRequired() throws Exception {
-    connect(Optional.of(new BasicAuthCredentials("kea1", "secret")));
+    connect(
+        Optional.of(
+            BasicAuthCredentials.read(
+                "kea1", Files.writeString(directory.resolve("password"), "secret"))));
     String body = "{ \"command\": \"ha-heartbeat\" }";
     assertThat(fixture.post("", body)).startsWith("HTTP/1.1 401").contains("Basic realm");
     assertThat(fixture.post("Authorization: Basic a2VhMTpndWVzcw==\r\n", body))

@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
@@ -17,9 +18,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +37,8 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
   private static final int REQUEST_SECONDS_MAX = 30;
 
   private final KeaRequestValidator validator;
-  private final Optional<byte[]> authorization;
+  private final Optional<BasicAuthCredentials> credentials;
+  private final Consumer<Boolean> onPasswordChecked;
   private final GapTracker gaps;
 
   // Accessed only on the event loop.
@@ -47,12 +49,17 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
    * Creates a filter.
    *
    * @param credentials the required credentials; empty for none
+   * @param onPasswordChecked learns whether a command with the right user name was accepted
    * @param gaps notified when authentication fails, since an update may be lost
    */
   public KeaRequestFilter(
-      KeaRequestValidator validator, Optional<BasicAuthCredentials> credentials, GapTracker gaps) {
+      KeaRequestValidator validator,
+      Optional<BasicAuthCredentials> credentials,
+      Consumer<Boolean> onPasswordChecked,
+      GapTracker gaps) {
     this.validator = validator;
-    authorization = credentials.map(required -> required.header().getBytes(StandardCharsets.UTF_8));
+    this.credentials = credentials;
+    this.onPasswordChecked = onPasswordChecked;
     this.gaps = gaps;
   }
 
@@ -81,12 +88,17 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
   }
 
   private boolean isAuthorized(HttpRequest request) {
-    if (authorization.isEmpty()) {
+    if (credentials.isEmpty()) {
       return true;
     }
     String given = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-    return MessageDigest.isEqual(
-        given.getBytes(StandardCharsets.UTF_8), authorization.orElseThrow());
+    boolean isAccepted = credentials.get().accepts(given);
+    // Prometheus may have the same user name, but only gets pages.
+    if (request.method().equals(HttpMethod.POST)
+        && (isAccepted || credentials.get().isUserOf(given))) {
+      onPasswordChecked.accept(isAccepted);
+    }
+    return isAccepted;
   }
 
   // Opens no gap, because Kea never sends such a request. Otherwise a web page could trigger

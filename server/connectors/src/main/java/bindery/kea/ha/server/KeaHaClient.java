@@ -63,12 +63,13 @@ public final class KeaHaClient implements KeaClient {
   private static final int RESPONSE_BYTES_MAX = 64 << 20;
   private static final int CONNECT_TIMEOUT_MILLIS = 5_000;
   private static final int RESULT_EMPTY = 3;
+  private static final int UNAUTHORIZED = 401;
   // By default Kea sends its partner a heartbeat every 10 s.
   private static final int PARTNER_SILENCE_SECONDS_MAX = 15;
   private static final JsonMapper MAPPER = JsonMapper.builder().build();
 
   private final URI uri;
-  private final Optional<String> authorization;
+  private final Optional<BasicAuthCredentials> credentials;
   private final @Nullable Supplier<SSLContext> tls;
   // Calls are sequential, but one that timed out may linger. Idle threads exit, so no shutdown is
   // needed.
@@ -84,9 +85,11 @@ public final class KeaHaClient implements KeaClient {
   private volatile boolean arePagesAscending = true;
   private volatile boolean supportsLeaseGet = true;
 
+  private volatile boolean isPasswordRefused;
+
   public KeaHaClient(URI uri, HaSecurity security) {
     this.uri = uri;
-    authorization = security.keaCredentials().map(BasicAuthCredentials::header);
+    credentials = security.keaCredentials();
     tls = security.clientTls();
   }
 
@@ -212,7 +215,8 @@ public final class KeaHaClient implements KeaClient {
    */
   public boolean refusesCredentials() {
     try {
-      return send("status-get", null, CALL_TIMEOUT_SECONDS, (status, body) -> status == 401);
+      return send(
+          "status-get", null, CALL_TIMEOUT_SECONDS, (status, body) -> status == UNAUTHORIZED);
     } catch (IOException e) {
       LOG.debug("cannot try the password: {}", e.getMessage());
       return false;
@@ -344,9 +348,8 @@ public final class KeaHaClient implements KeaClient {
         HttpRequest.newBuilder(uri)
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(request.toString()));
-    authorization.ifPresent(value -> post.header("Authorization", value));
     resolveHost();
-    Future<T> response = executor.submit(() -> call(command, post.build(), parser));
+    Future<T> response = executor.submit(() -> call(command, post, parser));
     try {
       return response.get(timeoutSeconds, TimeUnit.SECONDS);
     } catch (TimeoutException e) {
@@ -388,12 +391,14 @@ public final class KeaHaClient implements KeaClient {
     return unreachable;
   }
 
-  private <T> T call(String command, HttpRequest request, BodyParser<T> parser)
+  private <T> T call(String command, HttpRequest.Builder request, BodyParser<T> parser)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response;
     try {
-      response = httpClient().send(request, HttpResponse.BodyHandlers.ofInputStream());
+      response = sendWithCurrentPassword(request);
+      isPasswordRefused = response.statusCode() == UNAUTHORIZED;
     } catch (IOException e) {
+      isPasswordRefused = false;
       String text = uri + ": " + NetworkErrors.describe(e);
       if (e instanceof ConnectException || e instanceof HttpConnectTimeoutException) {
         throw unreachable(text, e);
@@ -408,6 +413,35 @@ public final class KeaHaClient implements KeaClient {
               .formatted(uri, command, response.statusCode(), JsonText.describeError(e)),
           e);
     }
+  }
+
+  // Kea has not run a command that it refuses, so repeating it is safe.
+  private HttpResponse<InputStream> sendWithCurrentPassword(HttpRequest.Builder request)
+      throws IOException, InterruptedException {
+    Optional<String> sent = credentials.map(BasicAuthCredentials::header);
+    HttpResponse<InputStream> response = sendOnce(request, sent);
+    if (response.statusCode() != UNAUTHORIZED) {
+      return response;
+    }
+    credentials.ifPresent(BasicAuthCredentials::reload);
+    Optional<String> current = credentials.map(BasicAuthCredentials::header);
+    if (current.equals(sent)) {
+      return response;
+    }
+    response.body().close();
+    return sendOnce(request, current);
+  }
+
+  private HttpResponse<InputStream> sendOnce(
+      HttpRequest.Builder request, Optional<String> authorization)
+      throws IOException, InterruptedException {
+    authorization.ifPresent(value -> request.setHeader("Authorization", value));
+    return httpClient().send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
+  }
+
+  @Override
+  public boolean hasRefusedPassword() {
+    return isPasswordRefused;
   }
 
   private JsonNode parseResponse(String command, int status, byte[] bytes) throws IOException {
@@ -438,7 +472,7 @@ public final class KeaHaClient implements KeaClient {
               + result
               + ": "
               + response.path("text").asText("no error text")
-              + (status == 401 ? " (check --kea-user and --kea-password-file)" : ""));
+              + (status == UNAUTHORIZED ? " (check --kea-user and --kea-password-file)" : ""));
     }
   }
 }

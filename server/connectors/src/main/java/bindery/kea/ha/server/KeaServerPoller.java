@@ -42,7 +42,15 @@ import org.jspecify.annotations.Nullable;
 public final class KeaServerPoller {
   // States in which a server serves no clients. In all others it may.
   private static final Set<String> INACTIVE_STATES =
-      Set.of("waiting", "syncing", "ready", "in-maintenance", "offline", "backup", "unavailable");
+      Set.of(
+          "waiting",
+          "syncing",
+          "ready",
+          "in-maintenance",
+          "offline",
+          "down",
+          "backup",
+          "unavailable");
   // States in which a server serves clients without updating its partner.
   private static final Set<String> STANDALONE_STATES =
       Set.of("partner-down", "communication-recovery", "terminated");

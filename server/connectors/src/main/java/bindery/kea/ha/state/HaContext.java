@@ -17,6 +17,7 @@ public record HaContext(
     KeaClock keaClock,
     ArrivalDelay arrivalDelay,
     CommitWaitPolicy commitWait,
+    RefusedPassword refusedPassword,
     Supplier<RelayVariables> relayVariables) {
   public static HaContext create(
       HaOptions options,
@@ -32,6 +33,7 @@ public record HaContext(
         keaClock,
         new ArrivalDelay(keaClock, scheduler::nanoTime),
         new CommitWaitPolicy(options.commitWait()),
+        new RefusedPassword(scheduler::nanoTime),
         relayVariables);
   }
 

@@ -33,6 +33,7 @@ final class KeaRequestFilterTest {
             new KeaRequestFilter(
                 new KeaRequestValidator(HostHeaderCheck.forListener(listener)),
                 Optional.empty(),
+                isAccepted -> {},
                 new GapTracker(Scheduler.system())));
     HttpRequest head = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.POST, "/");
     head.headers().set("Host", "::1").set("Content-Type", "application/json");
