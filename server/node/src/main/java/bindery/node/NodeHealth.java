@@ -5,7 +5,6 @@ import bindery.admin.health.DroppedLogCheck;
 import bindery.admin.health.FeederActivity;
 import bindery.admin.health.HealthCheck;
 import bindery.admin.health.HealthCheck.CheckType;
-import bindery.admin.health.OutdatedDataDetector;
 import bindery.admin.health.ProblemMonitor;
 import bindery.admin.health.Readiness;
 import bindery.admin.health.ReplicaHealthChecks;
@@ -34,7 +33,6 @@ import org.jspecify.annotations.Nullable;
 /** Runs the health checks of a node throughout its lifecycle. Thread-safe. */
 final class NodeHealth implements Readiness {
   private final Supplier<Node.State> state;
-  private final OutdatedDataDetector outdatedData = new OutdatedDataDetector();
   private final DroppedLogCheck droppedLog = new DroppedLogCheck();
   private volatile @Nullable Replica replica;
   private volatile @Nullable HostChecks host;
@@ -150,7 +148,7 @@ final class NodeHealth implements Readiness {
       return Stream.concat(
           Stream.of(
               ReplicaHealthChecks.feed(status, view, monitor.sourceProblems(view)),
-              ReplicaHealthChecks.clock(status, view)),
+              ReplicaHealthChecks.clock(status, view, FeederActivity.of(running))),
           Stream.of(
                   ReplicaHealthChecks.neverFed(status, view),
                   ReplicaHealthChecks.dataLost(view),
@@ -218,7 +216,8 @@ final class NodeHealth implements Readiness {
     }
     try (StoreView view = running.store().view()) {
       // The plain check must still pass: if the DHCPv6 server is down too, only nodes can answer.
-      if (needsQuorum && outdatedData.isOutdated(view, FeederActivity.of(running))) {
+      ProblemMonitor monitor = problems;
+      if (needsQuorum && monitor != null && monitor.isDataOutdated(view)) {
         return Optional.of(
             "no source is being fed, so the data may be outdated (see bindery source list)");
       }

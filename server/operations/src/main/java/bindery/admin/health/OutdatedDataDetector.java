@@ -17,28 +17,22 @@ import java.util.Map;
  * lease of an active client has not expired by then. A connected feeder may be quiet for longer
  * than that quarter, between two heartbeats.
  *
- * <p>Thread-safe. A check samples the stored lifetimes only after the stopped sources have changed.
+ * <p>One thread samples the lifetimes, which can take seconds. Any thread checks, with the last
+ * sample.
  */
-public final class OutdatedDataDetector {
+final class OutdatedDataDetector {
   private static final int LIFETIME_DIVISOR = 4;
 
   private List<Source> sampledSources = List.of();
-  private Map<Integer, Duration> sampledLifetimes = Map.of();
+  private volatile Map<Integer, Duration> sampledLifetimes = Map.of();
 
   /** Returns true if there are long-running sources, and each of them is outdated. */
-  public boolean isOutdated(StoreView view, FeederActivity activity) {
+  boolean isOutdated(StoreView view, FeederActivity activity) {
     if (!activity.haveAllStopped(view.sources(), view::isSilent)) {
       return false;
     }
-    List<Source> notYetSilent =
-        view.sources().stream()
-            .filter(source -> activity.isDisconnected(source) && !view.isSilent(source))
-            .toList();
-    if (notYetSilent.isEmpty()) {
-      return true;
-    }
-    Map<Integer, Duration> lifetimes = sampleLifetimes(view, notYetSilent);
-    for (Source source : notYetSilent) {
+    Map<Integer, Duration> lifetimes = sampledLifetimes;
+    for (Source source : notYetSilent(view, activity)) {
       Duration lifetime = lifetimes.get(source.getId());
       long limitMillis = 1_000L * view.effectiveSettings().getSourceSilentAfterSeconds();
       if (lifetime != null) {
@@ -51,15 +45,23 @@ public final class OutdatedDataDetector {
     return true;
   }
 
-  private synchronized Map<Integer, Duration> sampleLifetimes(
-      StoreView view, List<Source> sources) {
-    if (!sources.equals(sampledSources)) {
+  /** Samples the stored lifetimes if all feeders have stopped, once for each set of stops. */
+  void sampleIfStopped(StoreView view, FeederActivity activity) {
+    List<Source> sources = notYetSilent(view, activity);
+    if (!sources.isEmpty()
+        && !sources.equals(sampledSources)
+        && activity.haveAllStopped(view.sources(), view::isSilent)) {
       long firstStop =
           sources.stream().mapToLong(source -> lastReportMillis(view, source)).min().orElseThrow();
       sampledLifetimes = view.shortestCommonLifetimes(new ClusterTime(firstStop));
       sampledSources = sources;
     }
-    return sampledLifetimes;
+  }
+
+  private static List<Source> notYetSilent(StoreView view, FeederActivity activity) {
+    return view.sources().stream()
+        .filter(source -> activity.isDisconnected(source) && !view.isSilent(source))
+        .toList();
   }
 
   // A feeder reports its clock much more often than it sends a heartbeat, so on a quiet server

@@ -28,6 +28,7 @@ public final class ProblemMonitor implements AutoCloseable {
   private final Scheduler scheduler;
   private final RepairGracePeriod gracePeriod = new RepairGracePeriod();
   private final SourceWarningLogger logger = new SourceWarningLogger();
+  private final OutdatedDataDetector outdatedData = new OutdatedDataDetector();
   private final UnlinkedLeaseFinder unlinked;
   private final MissedRenewalFinder renewals;
   private volatile @Nullable RequestorDiagnostics requestors;
@@ -64,6 +65,11 @@ public final class ProblemMonitor implements AutoCloseable {
     return problemsAmong(SourceDiagnostics.warningsFor(view, activity), view, activity);
   }
 
+  /** Returns whether all sources are outdated; see {@link OutdatedDataDetector}. Never searches. */
+  public boolean isDataOutdated(StoreView view) {
+    return outdatedData.isOutdated(view, FeederActivity.of(replica));
+  }
+
   private List<SourceWarning> problemsAmong(
       List<SourceWarning> warnings, StoreView view, FeederActivity activity) {
     Set<String> longRunning =
@@ -98,6 +104,7 @@ public final class ProblemMonitor implements AutoCloseable {
       }
       report.putAllMissedRenewals(renewals.poll(view, activity, isReady));
       findings = report.build();
+      outdatedData.sampleIfStopped(view, activity);
     }
   }
 

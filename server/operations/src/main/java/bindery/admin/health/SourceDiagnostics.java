@@ -31,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Derives the warnings about sources from the store's state and this node's observations. */
 public final class SourceDiagnostics {
@@ -167,23 +168,30 @@ public final class SourceDiagnostics {
           leases.feeder());
     }
     if (!activity.isDisconnected(source)) {
-      for (UnconfirmedFeeder feeder : UnconfirmedFeeder.findAll(view, source)) {
-        warnings.add(
-            SourceWarning.of(
-                SourceWarning.Kind.UNCONFIRMED,
-                List.of(name),
-                feeder.name(),
-                String.format(
-                        "the feeder has not confirmed for %ss that it receives all updates, so leases"
-                            + " may be missing and history is unknown",
-                        feeder.seconds())
-                    + activity.describeHosts(
-                        source,
-                        source.getFeedersList().stream()
-                            .filter(each -> each.getName().equals(feeder.name()))),
-                feeder.name()));
-      }
+      UnconfirmedFeeder.findAll(view, source).forEach(feeder -> addUnconfirmed(source, feeder));
     }
+  }
+
+  private void addUnconfirmed(Source source, UnconfirmedFeeder unconfirmed) {
+    String name = unconfirmed.name();
+    Feeder feeder =
+        source.getFeedersList().stream()
+            .filter(each -> each.getName().equals(name))
+            .findAny()
+            .orElseThrow();
+    SourceWarning warning =
+        SourceWarning.of(
+            SourceWarning.Kind.UNCONFIRMED,
+            List.of(source.getName()),
+            name,
+            String.format(
+                    "the feeder has not confirmed for %ss that it receives all updates, so leases"
+                        + " may be missing and history is unknown",
+                    unconfirmed.seconds())
+                + activity.describeHosts(source, Stream.of(feeder)),
+            name);
+    boolean isConnected = activity.connection(source, feeder).isPresent();
+    warnings.add(isConnected ? warning : warning.withRemovalOfFeeder(name));
   }
 
   private void checkCertificate(FeederConnection connection) {

@@ -48,9 +48,7 @@ public record SourceWarning(
         Impact.LEASES,
         Alert.SOURCE_INCOMPLETE_UNLESS_STOPPED,
         "has no recent confirmation from its feeder {}",
-        "On its host, run systemctl status 'bindery-*@*' and read its log. If another feeder"
-            + " has replaced it, run bindery source remove-feeder {source} {feeder}, which removes"
-            + " no lease"),
+        "On its host, run systemctl status 'bindery-*@*' and read its log"),
     /** The cluster kept other versions of leases than a resync reported. */
     DIFFERS(
         "differs",
@@ -245,6 +243,13 @@ public record SourceWarning(
   private SourceWarning withRemedy(String other) {
     return new SourceWarning(
         kind, sources, subject, summary, cause, other, canCostRoutes, hidesLeases);
+  }
+
+  /** Returns this warning with the command that removes a feeder that is not connected. */
+  SourceWarning withRemovalOfFeeder(String feeder) {
+    return withRemedy(
+        "%s. If another feeder has replaced it, run bindery source remove-feeder %s %s, which removes no lease"
+            .formatted(remedy, sources.get(0), feeder));
   }
 
   /** Returns this warning with the command that removes a guest at the end of its remedy. */

@@ -58,8 +58,10 @@ final class OutdatedDataDetectorTest {
     SourceReport.Builder source =
         SourceReport.newBuilder().setId(1).setLongRunning(true).setDisconnected(isDisconnected);
     try (StoreView view = store.view()) {
-      return judge.isOutdated(
-          view, new FeederActivity(NodeReport.newBuilder().addSources(source).build()));
+      FeederActivity activity =
+          new FeederActivity(NodeReport.newBuilder().addSources(source).build());
+      judge.sampleIfStopped(view, activity);
+      return judge.isOutdated(view, activity);
     }
   }
 
@@ -131,7 +133,18 @@ final class OutdatedDataDetectorTest {
   }
 
   @Test
-  void moreLinksThanTheSampleHas_areSampledEvenly() {
+  void smallSiteAmongManyLinks_setsTheLimit() {
+    grant(1, 12, 600);
+    for (int link = 2; link <= 1_000; link++) {
+      grant(link, 1, 86_400);
+    }
+    store.heartbeat();
+
+    assertOutdatedAfter(150);
+  }
+
+  @Test
+  void shortLeasesOnManyLinks_setTheLimit() {
     for (int link = 1; link <= 300; link++) {
       grant(link, 1, link > 270 ? 240 : 1_200);
     }

@@ -90,7 +90,8 @@ final class ReplicaHealthChecksTest {
               ReplicaHealthChecks.disk(status()),
               ReplicaHealthChecks.feed(
                   status(), view, SourceDiagnostics.warningsFor(view, activity)),
-              ReplicaHealthChecks.clock(status(), view))
+              ReplicaHealthChecks.clock(
+                  status(), view, new FeederActivity(NodeReport.getDefaultInstance())))
           .filter(check -> check.type() == type)
           .findFirst()
           .orElseThrow();

@@ -112,6 +112,33 @@ final class SourceDiagnosticsTest {
         .endsWith("was last connected from 192.0.2.1 (via node n1)");
   }
 
+  private List<String> remediesForUnconfirmed() {
+    try (StoreView view = store.view()) {
+      return SourceDiagnostics.warningsFor(view, new FeederActivity(report.build())).stream()
+          .filter(warning -> warning.kind() == SourceWarning.Kind.UNCONFIRMED)
+          .map(SourceWarning::remedy)
+          .toList();
+    }
+  }
+
+  @Test
+  void unconfirmedFeeder_mayBeRemovedOnlyIfItIsNotConnected() {
+    store.reportCoverage();
+    store.runUntil(QueryStoreFixture.NOW + 120).tick();
+    assertThat(remediesForUnconfirmed())
+        .singleElement()
+        .asString()
+        .contains("source remove-feeder kea ");
+
+    connect("192.0.2.1");
+
+    assertThat(remediesForUnconfirmed())
+        .singleElement()
+        .asString()
+        .contains("read its log")
+        .doesNotContain("remove-feeder");
+  }
+
   @Test
   void heldSweep_firstAdvisesToStopKea() {
     SourceWarning warning =

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Reads a limited number of bindings from at most {@value #LINKS_MAX} links, so that the cost of an
- * estimate does not depend on the number of leases. Equal stores give equal samples.
+ * Reads a limited number of bindings from each link, so that the cost of an estimate does not
+ * depend on the number of leases. Equal stores give equal samples.
  */
 final class BindingSample {
   static final int BINDINGS_MAX = 10_000;
@@ -31,9 +31,9 @@ final class BindingSample {
   }
 
   /**
-   * Visits at most {@code bindingsMax} bindings of these links, live or expired, with their
-   * servers' times. Lifetimes are configured by subnet, so the sample is spread evenly over the
-   * links.
+   * Visits at most {@code bindingsMax} bindings of at most {@value #LINKS_MAX} of these links, live
+   * or expired, with their servers' times. Lifetimes are configured by subnet, so the sample is
+   * spread evenly over the links.
    */
   static void forEach(
       PinnedSnapshot pinned,
@@ -42,13 +42,19 @@ final class BindingSample {
       Consumer<BindingRecord> visitor) {
     int linkCount = Math.min(links.size(), LINKS_MAX);
     for (int i = 0; i < linkCount; i++) {
-      int link = links.get(i * links.size() / linkCount);
-      List<KeyRange> range = KeyRange.of(new byte[0], List.of(link));
-      try (RangeScan scan = new RangeScan(pinned, ColumnFamily.BINDING, true, 0, range)) {
-        for (int count = 0; count < bindingsMax / linkCount && scan.next(); count++) {
-          BindingKey key = BindingKey.parse(scan.copyKey(), 0);
-          visitor.accept(BindingCodec.decode(key, scan.copyValue()));
-        }
+      forEachOnLink(
+          pinned, links.get(i * links.size() / linkCount), bindingsMax / linkCount, visitor);
+    }
+  }
+
+  /** Visits the first bindings of one link. */
+  static void forEachOnLink(
+      PinnedSnapshot pinned, int link, int bindingsMax, Consumer<BindingRecord> visitor) {
+    List<KeyRange> range = KeyRange.of(new byte[0], List.of(link));
+    try (RangeScan scan = new RangeScan(pinned, ColumnFamily.BINDING, true, 0, range)) {
+      for (int count = 0; count < bindingsMax && scan.next(); count++) {
+        BindingKey key = BindingKey.parse(scan.copyKey(), 0);
+        visitor.accept(BindingCodec.decode(key, scan.copyValue()));
       }
     }
   }
