@@ -12,6 +12,7 @@ import bindery.log.v1.Settings;
 import bindery.node.config.TlsConfig;
 import bindery.raft.ProposalSender;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.PeerTls;
 import bindery.raft.model.ReplicaOptions;
@@ -231,7 +232,7 @@ final class MemberTlsTest {
     long written = one.loggedBarrier().get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).revision();
     await()
         .during(Duration.ofSeconds(1))
-        .until(() -> three.parts().ratis.log().getNextIndex() <= written);
+        .until(() -> ReplicaParts.of(three).ratis.log().getNextIndex() <= written);
 
     edge.node("n3", "127.0.0.1");
     await().atMost(TIMEOUT).until(() -> lastSeenMillis(three, "n1") < 3_000);

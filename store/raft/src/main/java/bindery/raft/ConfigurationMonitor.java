@@ -3,9 +3,14 @@ package bindery.raft;
 import bindery.model.Bytes;
 import bindery.peer.v1.AppliedConfiguration;
 import bindery.raft.model.PeriodicTask;
+import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.Peers;
+import bindery.raft.ratis.LogFiles;
 import bindery.raft.ratis.RatisConfiguration;
 import bindery.raft.ratis.RatisServer;
+import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.RaftConfigurationFile;
+import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.RaftConfigurationRow;
 import java.io.IOException;
@@ -24,23 +29,34 @@ import org.slf4j.LoggerFactory;
 final class ConfigurationMonitor implements PeriodicTask {
   private static final Logger LOG = LoggerFactory.getLogger(ConfigurationMonitor.class);
 
-  private final ReplicaAssembly parts;
   private final RatisServer ratis;
+  private final Peers peers;
+  private final PeerHeartbeats heartbeats;
+  private final BindingStore store;
+  private final LogFiles files;
+  private final DataDirectory directory;
 
-  ConfigurationMonitor(ReplicaAssembly parts) {
-    this.parts = parts;
-    ratis = parts.ratis;
+  ConfigurationMonitor(
+      RatisServer ratis,
+      Peers peers,
+      PeerHeartbeats heartbeats,
+      BindingStore store,
+      LogFiles files,
+      DataDirectory directory) {
+    this.ratis = ratis;
+    this.peers = peers;
+    this.heartbeats = heartbeats;
+    this.store = store;
+    this.files = files;
+    this.directory = directory;
   }
 
   @Override
   public void run() throws IOException {
-    for (String member : parts.peers.others()) {
-      parts
-          .heartbeats
-          .lastReply(member)
-          .ifPresent(reply -> offer(reply.progress().getConfiguration()));
+    for (String member : peers.others()) {
+      heartbeats.lastReply(member).ifPresent(reply -> offer(reply.progress().getConfiguration()));
     }
-    Optional<RaftConfigurationRow> stored = parts.store.raftConfiguration();
+    Optional<RaftConfigurationRow> stored = store.raftConfiguration();
     if (stored.isPresent()) {
       restore(RaftConfigurationFile.toEntry(stored.get()));
     }
@@ -52,7 +68,7 @@ final class ConfigurationMonitor implements PeriodicTask {
         new AppliedIndex(theirs.getPosition().getTerm(), theirs.getPosition().getIndex());
     // This node's own log is the better source for the entries that it has.
     if (theirs.hasPosition() && ratis.log().getTermIndex(position.index()) == null) {
-      parts.store.offerRaftConfiguration(
+      store.offerRaftConfiguration(
           new RaftConfigurationRow(position, Bytes.wrap(theirs.getEntry().toByteArray())));
     }
   }
@@ -64,8 +80,8 @@ final class ConfigurationMonitor implements PeriodicTask {
               + " entry {}: {}; no action is needed",
           entry.getIndex(),
           ratis.members());
-      parts.files.metadataRepair().setConfiguration(entry);
-      RaftConfigurationFile.write(parts.directory.log(), entry);
+      files.metadataRepair().setConfiguration(entry);
+      RaftConfigurationFile.write(directory.log(), entry);
     }
   }
 }

@@ -383,7 +383,7 @@ public final class Replica implements ReplicatedStore, AutoCloseable {
     return parts.ratis.snapshot().thenApplyAsync(index -> parts.store.flushed(), parts.executor);
   }
 
-  public ReplicaAssembly parts() {
+  ReplicaAssembly parts() {
     return parts;
   }
 

@@ -8,8 +8,14 @@ import bindery.peer.v1.StoreState;
 import bindery.raft.RepairPolicy.Action;
 import bindery.raft.RepairPolicy.Report;
 import bindery.raft.checkpoint.CheckpointFetcher;
+import bindery.raft.member.LocalProgress;
+import bindery.raft.model.FatalErrorReporter;
 import bindery.raft.peer.PeerHeartbeats;
+import bindery.raft.peer.Peers;
+import bindery.raft.ratis.RatisServer;
 import bindery.raft.storage.StoreRepair;
+import bindery.raft.task.DiskMonitor;
+import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
 import java.io.IOException;
 import java.time.Duration;
@@ -36,7 +42,14 @@ final class StoreRepairer {
   // The log and the store keep growing during a download, and a full disk stops the node.
   private static final long RESERVED_BYTES_MIN = 32L << 20;
 
-  private final ReplicaAssembly parts;
+  private final RatisServer ratis;
+  private final Peers peers;
+  private final PeerHeartbeats heartbeats;
+  private final LocalProgress progress;
+  private final BindingStore store;
+  private final DiskMonitor diskMonitor;
+  private final CheckpointFetcher fetcher;
+  private final FatalErrorReporter fatal;
   private final StoreHealth health;
   private final StoreRepair files;
   private final long reservedBytes;
@@ -44,11 +57,30 @@ final class StoreRepairer {
   private Duration backoff = BACKOFF_MIN;
   private long fetchDueNanos = System.nanoTime();
 
-  StoreRepairer(ReplicaAssembly parts) {
-    this.parts = parts;
-    health = parts.storeHealth;
-    files = new StoreRepair(parts.directory);
-    reservedBytes = Math.max(RESERVED_BYTES_MIN, parts.options.freeBytesMin());
+  /** Creates a repairer that leaves at least {@code freeBytesMin} of the disk free. */
+  StoreRepairer(
+      RatisServer ratis,
+      Peers peers,
+      PeerHeartbeats heartbeats,
+      LocalProgress progress,
+      BindingStore store,
+      DiskMonitor diskMonitor,
+      CheckpointFetcher fetcher,
+      FatalErrorReporter fatal,
+      StoreHealth health,
+      StoreRepair files,
+      long freeBytesMin) {
+    this.ratis = ratis;
+    this.peers = peers;
+    this.heartbeats = heartbeats;
+    this.progress = progress;
+    this.store = store;
+    this.diskMonitor = diskMonitor;
+    this.fetcher = fetcher;
+    this.fatal = fatal;
+    this.health = health;
+    this.files = files;
+    reservedBytes = Math.max(RESERVED_BYTES_MIN, freeBytesMin);
   }
 
   /** Takes the next step, if the store needs a repair. Blocks during a download. */
@@ -64,27 +96,24 @@ final class StoreRepairer {
     RepairPolicy.Disk disk =
         new RepairPolicy.Disk(
             copy != null,
-            CheckpointFetcher.fits(
-                parts.store.sizeBytes(), parts.disk.usableBytes() - reservedBytes),
+            CheckpointFetcher.fits(store.sizeBytes(), diskMonitor.usableBytes() - reservedBytes),
             files.isRepeated());
     Report self =
-        toReport(
-            parts.peers.self(), new PeerHeartbeats.Reply(System.nanoTime(), parts.progress.get()));
+        toReport(peers.self(), new PeerHeartbeats.Reply(System.nanoTime(), progress.get()));
     List<Report> others = new ArrayList<>();
-    parts
-        .heartbeats
-        .poll(parts.peers.others(), REPLY_TIMEOUT)
+    heartbeats
+        .poll(peers.others(), REPLY_TIMEOUT)
         .get()
         .forEach((name, reply) -> others.add(toReport(name, reply)));
 
     Action previous = health.action();
-    Action action = RepairPolicy.decide(self, disk, others, parts.peers.majority());
+    Action action = RepairPolicy.decide(self, disk, others, peers.majority());
     health.setAction(action);
     if (action == Action.FETCH) {
       fetch(RepairPolicy.sources(self, others));
-    } else if (action == Action.RESTART && !parts.fatal.isStopping()) {
+    } else if (action == Action.RESTART && !fatal.isStopping()) {
       files.requestStore();
-      parts.fatal.report(health.problem().orElseThrow());
+      fatal.report(health.problem().orElseThrow());
     } else if (action != previous && !action.isLeaving()) {
       LOG.warn("event=repair_postponed {}", action.description());
     }
@@ -97,7 +126,7 @@ final class StoreRepairer {
 
   /** Returns the lowest applied index that a copy needs to leave no gap before this node's log. */
   private long neededIndex() {
-    return health.state() == StoreState.DIVERGED ? 0 : parts.ratis.log().getStartIndex() - 1;
+    return health.state() == StoreState.DIVERGED ? 0 : ratis.log().getStartIndex() - 1;
   }
 
   private Report toReport(String name, PeerHeartbeats.Reply reply) {
@@ -105,10 +134,10 @@ final class StoreRepairer {
     ScrubReport scrub = report.getScrub();
     // A diverged node's commit index belongs to another log.
     long committed =
-        health.state() == StoreState.DIVERGED ? 0 : parts.ratis.log().getLastCommittedIndex();
+        health.state() == StoreState.DIVERGED ? 0 : ratis.log().getLastCommittedIndex();
     return new Report(
         name,
-        parts.peers.otherVoters().contains(name),
+        peers.otherVoters().contains(name),
         report.getStore(),
         scrub.getToken() == health.scrub().getToken()
             ? HexFormat.of().formatHex(scrub.getHash().toByteArray())
@@ -123,7 +152,7 @@ final class StoreRepairer {
       return;
     }
     try {
-      copy = parts.checkpointFetcher.fetchTo(files.copy(), sources, neededIndex(), reservedBytes);
+      copy = fetcher.fetchTo(files.copy(), sources, neededIndex(), reservedBytes);
     } catch (IOException e) {
       LOG.warn("event=repair_postponed {}; retrying in {} s", e.getMessage(), backoff.toSeconds());
     }

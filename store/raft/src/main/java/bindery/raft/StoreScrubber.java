@@ -70,7 +70,7 @@ public final class StoreScrubber implements AutoCloseable {
     this.replica = replica;
     this.interval = interval;
     health = replica.storeHealth();
-    repairer = new StoreRepairer(replica.parts());
+    repairer = replica.parts().newRepairer();
     canDisproveDamage = health.state() == StoreState.DAMAGED;
     dueNanos = System.nanoTime() + Math.min(interval.toNanos(), FIRST_DELAY_MAX.toNanos());
   }

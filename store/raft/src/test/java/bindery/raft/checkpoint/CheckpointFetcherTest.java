@@ -8,6 +8,7 @@ import bindery.TestThreads;
 import bindery.base.DurableFiles;
 import bindery.base.LocalUsers;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.peer.DirectoryGate;
 import bindery.raft.peer.MemberAdmission;
@@ -124,7 +125,7 @@ public class CheckpointFetcherTest {
       for (Replica replica : List.of(first, notified)) {
         await().atMost(TestCluster.TIMEOUT).until(() -> TestCluster.isAdmitted(replica));
       }
-      RatisServer ratis = notified.parts().ratis;
+      RatisServer ratis = ReplicaParts.of(notified).ratis;
       InstallSnapshotRequestProto.Builder notification = InstallSnapshotRequestProto.newBuilder();
       notification
           .getServerRequestBuilder()
@@ -135,7 +136,7 @@ public class CheckpointFetcherTest {
       notification.getNotificationBuilder().getFirstAvailableTermIndexBuilder().setIndex(0);
 
       var unused = ratis.server().installSnapshot(notification.build());
-      CheckpointFetcher fetcher = notified.parts().checkpointFetcher;
+      CheckpointFetcher fetcher = ReplicaParts.of(notified).checkpointFetcher;
       await()
           .atMost(TestCluster.TIMEOUT)
           .until(() -> !fetcher.isInProgress() || fetcher.overdueIndex().isPresent());
@@ -159,9 +160,9 @@ public class CheckpointFetcherTest {
       TestCluster.propose(cluster.get("n1"), TestCluster.link("before"));
       cluster.stop(LAGGING);
       cluster.purgeLog();
-      CheckpointProvider source = cluster.get("n1").parts().checkpoints;
+      CheckpointProvider source = ReplicaParts.of(cluster.get("n1")).checkpoints;
       synchronized (source) { // delays the download until n2 leads
-        CheckpointFetcher fetcher = cluster.start(LAGGING).parts().checkpointFetcher;
+        CheckpointFetcher fetcher = ReplicaParts.of(cluster.start(LAGGING)).checkpointFetcher;
         await().atMost(TestCluster.TIMEOUT).until(fetcher::isInProgress);
         cluster.makeLeader("n2");
       }

@@ -5,6 +5,7 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
 import bindery.base.Member;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.fault.SupervisedCluster.Violation;
 import bindery.raft.model.MemberChange;
@@ -78,7 +79,7 @@ final class ClusterOperator {
   // The leader lists the new members as soon as a change begins. Until it ends, a majority of the
   // old voters is needed too.
   private static List<Member> committedMembers(Replica leader) throws Exception {
-    RatisServer ratis = leader.parts().ratis;
+    RatisServer ratis = ReplicaParts.of(leader).ratis;
     long term = ratis.term();
     var configuration = ratis.division().getRaftConf();
     List<Member> members = ratis.members();
@@ -141,7 +142,7 @@ final class ClusterOperator {
         "no leader",
         () -> {
           Replica leader = cluster.leader();
-          nextChange(leader, leader.parts().ratis.members(), voters, Set.of())
+          nextChange(leader, ReplicaParts.of(leader).ratis.members(), voters, Set.of())
               .ifPresent(change -> begunChange = leader.changeMembers(change));
         });
   }
@@ -160,7 +161,11 @@ final class ClusterOperator {
   void handOver(int node) throws InterruptedException {
     String name = cluster.name(node);
     for (int i = 0; i < ATTEMPTS_MAX; i++) {
-      if (cluster.node(node).running().filter(each -> each.parts().ratis.isLeader()).isPresent()
+      if (cluster
+              .node(node)
+              .running()
+              .filter(each -> ReplicaParts.of(each).ratis.isLeader())
+              .isPresent()
           || attempt(new MemberChange.MoveLeader(name))) {
         return;
       }

@@ -6,6 +6,7 @@ import static bindery.raft.fault.SupervisedCluster.eventually;
 import bindery.base.Member;
 import bindery.log.v1.Link;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.fault.SupervisedCluster.Violation;
 import bindery.raft.model.PinnedRevision;
@@ -82,7 +83,7 @@ final class GuaranteeChecker {
           cluster.name(node) + " has a wrong list of members",
           () -> {
             List<String> listed =
-                cluster.replica(node).parts().ratis.members().stream()
+                ReplicaParts.of(cluster.replica(node)).ratis.members().stream()
                     .filter(member -> !member.isLearner())
                     .map(Member::name)
                     .toList();

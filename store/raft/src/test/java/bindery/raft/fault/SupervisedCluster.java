@@ -6,6 +6,7 @@ import bindery.FreePorts;
 import bindery.base.DurableFiles;
 import bindery.base.Member;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.TestReplicaOptions;
 import bindery.raft.model.ReplicaOptions;
@@ -128,8 +129,8 @@ final class SupervisedCluster implements AutoCloseable {
   Replica leader() {
     Optional<Replica> leader =
         running().stream()
-            .filter(replica -> replica.parts().ratis.isLeaderReady())
-            .max(Comparator.comparingLong(replica -> replica.parts().ratis.term()));
+            .filter(replica -> ReplicaParts.of(replica).ratis.isLeaderReady())
+            .max(Comparator.comparingLong(replica -> ReplicaParts.of(replica).ratis.term()));
     return leader.orElseThrow(() -> new AssertionError("no leader"));
   }
 

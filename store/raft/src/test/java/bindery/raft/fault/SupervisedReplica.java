@@ -6,6 +6,7 @@ import bindery.TestThreads;
 import bindery.base.Member;
 import bindery.model.HostPort;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaStatus;
@@ -112,7 +113,7 @@ final class SupervisedReplica {
     Exit cause = exit.join();
     replica = null;
     if (cause == Exit.SHUTDOWN) {
-      started.parts().leadershipTransfer.transferBeforeShutdown();
+      ReplicaParts.of(started).leadershipTransfer.transferBeforeShutdown();
     }
     links.unplug(name());
     TestCluster.crashReplica(started);
@@ -159,7 +160,7 @@ final class SupervisedReplica {
    * held too, a leader resumes as a leader, like a suspended process.
    */
   void pause() {
-    Optional<Object> lock = running().map(each -> each.parts().ratis.division());
+    Optional<Object> lock = running().map(each -> ReplicaParts.of(each).ratis.division());
     CompletableFuture<?> resumed = new CompletableFuture<>();
     resumption = resumed;
     lock.ifPresent(

@@ -3,6 +3,7 @@ package bindery.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.ratis.RatisServer;
@@ -36,7 +37,8 @@ class LeadershipTransferTest {
       String dead = cluster.follower();
       long term = cluster.get(leader).status().term();
       cluster.crash(dead);
-      assertThatThrownBy(() -> cluster.get(leader).parts().leadershipTransfer.transferTo(dead))
+      assertThatThrownBy(
+              () -> ReplicaParts.of(cluster.get(leader)).leadershipTransfer.transferTo(dead))
           .isInstanceOf(MemberChangeRefusedException.class)
           .hasMessageContaining(dead);
       assertThat(cluster.get(leader).status().term()).isEqualTo(term);
@@ -47,7 +49,7 @@ class LeadershipTransferTest {
   void transferTo_ratisKeepsFailedTransferPending_writesResume(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).withShortTimeouts().startAll()) {
-      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+      RatisServer leader = ReplicaParts.of(cluster.get(cluster.leader())).ratis;
       String successor = cluster.follower();
       injectStuckTransfer(leader, successor);
       assertThat(new RatisTransferClient(leader).transferTo(successor, TIMEOUT))
@@ -72,7 +74,7 @@ class LeadershipTransferTest {
   /** Ends a running transfer with a result of this type, as Ratis does. */
   private static void assertSucceedsAfter(String resultType, Path directory) throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
-      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+      RatisServer leader = ReplicaParts.of(cluster.get(cluster.leader())).ratis;
       String successor = cluster.follower();
       Object transfer = transfer(leader);
       Object result = result(transfer, resultType);

@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.base.DurableFiles;
 import bindery.base.Member;
 import bindery.raft.Replica;
-import bindery.raft.ReplicaAssembly;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange;
 import bindery.raft.model.MemberChange.Add;
@@ -192,7 +192,7 @@ class MemberChangeExecutorTest {
 
       change(cluster, leader, new Replace(old, "n4", joining.address()));
 
-      RaftLog log = cluster.get(leader).parts().ratis.log();
+      RaftLog log = ReplicaParts.of(cluster.get(leader)).ratis.log();
       List<Integer> steps = new ArrayList<>();
       for (long index = log.getStartIndex(); index < log.getNextIndex(); index++) {
         RaftConfigurationProto configuration = log.get(index).getConfigurationEntry();
@@ -339,7 +339,7 @@ class MemberChangeExecutorTest {
       List<Member> all = List.of(cluster.members().get(0), first, second);
       cluster.with(options -> TestCluster.withMembers(all, options));
       cluster.start("n3");
-      ReplicaAssembly n2 = cluster.start("n2").parts();
+      ReplicaParts n2 = ReplicaParts.of(cluster.start("n2"));
       await().atMost(TestCluster.TIMEOUT).until(() -> n2.heartbeats.lastReply("n3").isPresent());
       change(cluster, "n1", new Add("n2", first.address()));
       awaitFreshReplies(cluster, "n1");
@@ -358,7 +358,7 @@ class MemberChangeExecutorTest {
       List<Member> all = List.of(cluster.members().get(0), first, second);
       cluster.with(options -> TestCluster.withMembers(all, options));
       cluster.start("n3");
-      ReplicaAssembly n2 = cluster.start("n2").parts();
+      ReplicaParts n2 = ReplicaParts.of(cluster.start("n2"));
       await().atMost(TestCluster.TIMEOUT).until(() -> n2.heartbeats.lastReply("n3").isPresent());
       cluster.stop("n3");
       DurableFiles.delete(cluster.dataDirectory("n3"));
@@ -481,7 +481,7 @@ class MemberChangeExecutorTest {
 
   /** Waits until the leader has fresh heartbeat replies that show the others caught up. */
   private static void awaitFreshReplies(TestCluster cluster, String leader) {
-    ReplicaAssembly parts = cluster.get(leader).parts();
+    ReplicaParts parts = ReplicaParts.of(cluster.get(leader));
     for (String other : parts.peers.others()) {
       await()
           .atMost(TestCluster.TIMEOUT)

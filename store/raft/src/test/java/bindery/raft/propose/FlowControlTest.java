@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.log.v1.Result;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.ProposalException;
 import bindery.raft.model.ProposalPriority;
@@ -57,8 +58,7 @@ final class FlowControlTest {
     CompletableFuture<Void> blocked = new CompletableFuture<>();
     long index = leader().status().committedIndex() + 3;
     var unused =
-        replica
-            .parts()
+        ReplicaParts.of(replica)
             .waiters
             .await(index)
             .thenRun(

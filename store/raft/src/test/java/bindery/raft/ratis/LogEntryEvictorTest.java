@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.base.DurableFiles;
 import bindery.raft.AppliedListener;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.TestReplicaOptions;
 import bindery.raft.model.ReplicaOptions;
@@ -93,7 +94,7 @@ final class LogEntryEvictorTest {
   void close_duringRatisEviction_releasesTheDataDirectory(@TempDir Path directory)
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
-      SegmentedRaftLog log = (SegmentedRaftLog) cluster.get("n1").parts().ratis.log();
+      SegmentedRaftLog log = (SegmentedRaftLog) ReplicaParts.of(cluster.get("n1")).ratis.log();
       Field field = SegmentedRaftLog.class.getDeclaredField("cacheEviction");
       field.setAccessible(true);
       ((AwaitToRun) field.get(log)).close();
@@ -143,7 +144,7 @@ final class LogEntryEvictorTest {
     private final Queue<WeakReference<LogEntryProto>> entries = new ConcurrentLinkedQueue<>();
 
     Retained(Replica node) {
-      log = node.parts().ratis.log();
+      log = ReplicaParts.of(node).ratis.log();
     }
 
     void watchOnceWritten(long index) {

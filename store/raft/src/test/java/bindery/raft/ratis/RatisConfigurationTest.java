@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import bindery.base.Member;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -83,6 +84,6 @@ final class RatisConfigurationTest {
   }
 
   private RaftServer.Division division() {
-    return cluster.get(NODE).parts().ratis.division();
+    return ReplicaParts.of(cluster.get(NODE)).ratis.division();
   }
 }

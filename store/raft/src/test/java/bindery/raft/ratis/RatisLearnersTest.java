@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import bindery.base.DaemonThreads;
 import bindery.base.Member;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange;
 import java.nio.file.Path;
@@ -38,7 +39,8 @@ class RatisLearnersTest {
       throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 1)) {
       Member learner = cluster.joiningMember("promoted");
-      RaftServer.Division division = cluster.start(learner.name()).parts().ratis.division();
+      RaftServer.Division division =
+          ReplicaParts.of(cluster.start(learner.name())).ratis.division();
       AppendEntriesRequestProto request = promotion(division, cluster.members().get(0), learner);
       FutureTask<CompletableFuture<AppendEntriesReplyProto>> append =
           new FutureTask<>(() -> appendWhileTimerIsBlocked(division, request));
@@ -115,10 +117,10 @@ class RatisLearnersTest {
       Replica leader = cluster.with(TestCluster::withLongElectionTimeout).startAll().get("n1");
       TestCluster.propose(leader, TestCluster.barrier());
       Member silent = new Member("n2", cluster.joiningMember("n2").address(), true);
-      List<Member> before = leader.parts().ratis.members();
+      List<Member> before = ReplicaParts.of(leader).ratis.members();
 
       CompletableFuture<?> addition =
-          leader.parts().ratis.setMembers(before, List.of(before.get(0), silent));
+          ReplicaParts.of(leader).ratis.setMembers(before, List.of(before.get(0), silent));
 
       await()
           .atMost(TestCluster.TIMEOUT.multipliedBy(3))
@@ -127,7 +129,7 @@ class RatisLearnersTest {
               () ->
                   TestCluster.propose(leader, TestCluster.barrier()) != null && addition.isDone());
       assertThat(addition).isCompletedExceptionally();
-      assertThat(leader.parts().ratis.members()).isEqualTo(before);
+      assertThat(ReplicaParts.of(leader).ratis.members()).isEqualTo(before);
     }
   }
 
@@ -143,7 +145,7 @@ class RatisLearnersTest {
       cluster.start("n3");
       change(cluster, via, new MemberChange.Add("n3", learner.address()));
       cluster.crash("n3");
-      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+      RatisServer leader = ReplicaParts.of(cluster.get(cluster.leader())).ratis;
 
       cluster.crash(cluster.follower());
 
@@ -159,7 +161,7 @@ class RatisLearnersTest {
       cluster
           .with(options -> TestCluster.withElectionTimeout(Duration.ofSeconds(2), options))
           .startAll();
-      RatisServer leader = cluster.get(cluster.leader()).parts().ratis;
+      RatisServer leader = ReplicaParts.of(cluster.get(cluster.leader())).ratis;
       String follower = cluster.follower();
       List<Member> before = leader.members();
       Member silent = new Member("n3", cluster.joiningMember("n3").address(), true);
@@ -195,7 +197,7 @@ class RatisLearnersTest {
 
       change(cluster, leader, new MemberChange.Replace("n4", "n5", second.address()));
 
-      assertThat(cluster.get(leader).parts().ratis.members())
+      assertThat(ReplicaParts.of(cluster.get(leader)).ratis.members())
           .contains(new Member("n5", second.address()))
           .extracting(Member::name)
           .containsExactly("n1", "n2", "n5");

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.raft.AppliedListener;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +27,7 @@ final class RatisShutdownTest {
       Replica leader = cluster.get(cluster.leader());
       String name = cluster.follower();
       Replica follower = cluster.get(name);
-      RaftLog log = follower.parts().ratis.log();
+      RaftLog log = ReplicaParts.of(follower).ratis.log();
       CompletableFuture<Boolean> fed = new CompletableFuture<>();
       AtomicLong applied = new AtomicLong();
       follower

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import bindery.raft.AppliedListener;
 import bindery.raft.Replica;
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.store.model.AppliedIndex;
 import java.nio.file.Path;
@@ -24,7 +25,8 @@ final class SnapshotExecutorTest {
     try (TestCluster cluster = new TestCluster(directory, 1).startAll()) {
       Replica node = cluster.get("n1");
       SnapshotExecutor executor =
-          new SnapshotExecutor(node.parts().ratis.server(), node.parts().ratis.group());
+          new SnapshotExecutor(
+              ReplicaParts.of(node).ratis.server(), ReplicaParts.of(node).ratis.group());
       Duration shortTimeout = Duration.ofSeconds(2);
       long startNanos = System.nanoTime();
       while (System.nanoTime() - startNanos < shortTimeout.toNanos()) {
@@ -57,7 +59,7 @@ final class SnapshotExecutorTest {
           TestCluster.propose(leader, TestCluster.paddedCommand(64 << 10));
         }
         long last = leader.status().applied().index();
-        RaftLog log = follower.parts().ratis.log();
+        RaftLog log = ReplicaParts.of(follower).ratis.log();
         await().atMost(TestCluster.TIMEOUT).until(() -> log.getLastCommittedIndex() >= last);
         long blockedAt = follower.store().applied().index();
         fed.complete(true);

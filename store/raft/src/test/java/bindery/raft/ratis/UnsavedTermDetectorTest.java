@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.FatalErrorReporter;
 import java.io.IOException;
@@ -94,7 +95,7 @@ final class UnsavedTermDetectorTest {
   void replica_cannotSaveItsTerm_exitsWithReason() throws Exception {
     try (TestCluster cluster = new TestCluster(directory, 3).startAll()) {
       cluster.makeLeader("n1");
-      Files.createDirectory(temporaryFile(cluster.get("n3").parts().ratis.division()));
+      Files.createDirectory(temporaryFile(ReplicaParts.of(cluster.get("n3")).ratis.division()));
 
       cluster.makeLeader("n2");
 

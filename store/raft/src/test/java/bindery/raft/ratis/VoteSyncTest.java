@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,7 +99,9 @@ final class VoteSyncTest {
       recording.dump(dump);
       expected =
           cluster.running().values().stream()
-              .map(replica -> replica.parts().ratis.division().getRaftStorage().getStorageDir())
+              .map(
+                  replica ->
+                      ReplicaParts.of(replica).ratis.division().getRaftStorage().getStorageDir())
               .map(storage -> storage.getCurrentDir().toString())
               .toList();
     }

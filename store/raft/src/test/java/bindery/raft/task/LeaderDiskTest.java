@@ -3,6 +3,7 @@ package bindery.raft.task;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.TestReplicaOptions;
 import bindery.raft.model.MemberChange.MoveLeader;
@@ -66,9 +67,7 @@ class LeaderDiskTest {
           .atMost(TestCluster.TIMEOUT)
           .until(
               () ->
-                  cluster
-                      .get(second)
-                      .parts()
+                  ReplicaParts.of(cluster.get(second))
                       .heartbeats
                       .lastReply("n1")
                       .filter(reply -> reply.progress().getUnfitToLead())
