@@ -92,6 +92,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-base</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><version>${project.version}</version></dependency>
@@ -106,6 +107,7 @@
       <dependency><groupId>bindery</groupId><artifactId>bindery-cli</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+      <dependency><groupId>bindery</groupId><artifactId>bindery-base</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-rocksdb</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-raft</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
       <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
@@ -195,7 +197,7 @@
           <version>3.12.0</version>
           <configuration>
             <skip>${quick}</skip>
-            <excludePackageNames>bindery.base</excludePackageNames>
+            <excludePackageNames>bindery.util</excludePackageNames>
             <doclint>all,-missing</doclint>
             <detectOfflineLinks>false</detectOfflineLinks>
             <quiet>true</quiet>

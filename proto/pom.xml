@@ -13,5 +13,6 @@
   <modules>
     <module>api</module>
     <module>model</module>
+    <module>base</module>
   </modules>
 </project>

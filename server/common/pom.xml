@@ -12,6 +12,7 @@
   <description>TLS, HTTP, metrics, logging and the command framework that the programs share.</description>
   <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-base</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-client</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-buffer</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-base</artifactId></dependency>

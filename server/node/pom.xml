@@ -22,6 +22,7 @@
     <!-- Projects that depend on this module do not see our pins. They would get the Android build of Guava, which parts of gRPC ask for. -->
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-base</artifactId><type>test-jar</type></dependency>
     <!-- The tests feed a node with the real feeder. -->
     <dependency><groupId>bindery</groupId><artifactId>bindery-connectors</artifactId><scope>test</scope></dependency>
   </dependencies>

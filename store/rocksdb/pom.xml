@@ -13,7 +13,7 @@
   <properties><fixtures.phase>package</fixtures.phase></properties>
   <dependencies>
     <dependency><groupId>bindery</groupId><artifactId>bindery-api</artifactId></dependency>
-    <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId></dependency>
+    <dependency><groupId>bindery</groupId><artifactId>bindery-base</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>bindery</groupId><artifactId>bindery-model</artifactId><type>test-jar</type></dependency>

@@ -67,47 +67,49 @@ final class ArchitectureTest {
       Map.ofEntries(
           // proto/model
           uses("model", ""),
-          uses("base", "model"),
+          uses("util", "model"),
           uses("wire", "model"),
+          // proto/base
+          uses("base", "model util"),
           // store
-          uses("store", "model base wire"),
-          uses("raft", "model base store"),
+          uses("store", "model util base wire"),
+          uses("raft", "model util base store"),
           // server/client and server/common
-          uses("client", "model base wire"),
-          uses("metric", "model base logging"),
-          uses("tls", "model base"),
+          uses("client", "model util wire"),
+          uses("metric", "model util base logging"),
+          uses("tls", "model util base"),
           uses("net", ""),
-          uses("http", "model base net"),
-          uses("logging", "model base"),
-          uses("command", "model base logging"),
-          uses("argument", "model base wire client tls command"),
+          uses("http", "model util base net"),
+          uses("logging", "model util base"),
+          uses("command", "model util base logging"),
+          uses("argument", "model util base wire client tls command"),
           // server/routes
-          uses("routes", "model base wire client http metric logging command argument"),
+          uses("routes", "model util base wire client http metric logging command argument"),
           // server/api-client and server/connectors
-          uses("apiclient", "model base tls"),
-          uses("feeder", "model base metric http apiclient"),
-          uses("kea", "model base wire metric tls http apiclient feeder"),
-          uses("dhcpd", "model base apiclient feeder"),
+          uses("apiclient", "model util base tls"),
+          uses("feeder", "model util base metric http apiclient"),
+          uses("kea", "model util base wire metric tls http apiclient feeder"),
+          uses("dhcpd", "model util base apiclient feeder"),
           // server/leasequery
-          uses("query", "model base store wire"),
-          uses("leasequery", "model base store wire query metric tls net logging"),
+          uses("query", "model util base store wire"),
+          uses("leasequery", "model util base store wire query metric tls net logging"),
           // server/feed
-          uses("grpc", "model base raft metric tls"),
-          uses("feed", "model base wire store raft metric grpc"),
+          uses("grpc", "model util base raft metric tls"),
+          uses("feed", "model util base wire store raft metric grpc"),
           // server/operations
-          uses("watch", "model base store grpc"),
-          uses("lookup", "model base store wire tls logging query grpc"),
-          uses("admin", "model base store raft metric grpc feed"),
-          uses("console", "model base store raft metric tls http leasequery lookup admin"),
+          uses("watch", "model util base store grpc"),
+          uses("lookup", "model util base store wire tls logging query grpc"),
+          uses("admin", "model util base store raft metric grpc feed"),
+          uses("console", "model util base store raft metric tls http leasequery lookup admin"),
           // server/node
           uses(
               "node",
-              "model base wire store raft metric tls http logging query leasequery grpc feed watch lookup console admin"),
+              "model util base wire store raft metric tls http logging query leasequery grpc feed watch lookup console admin"),
           // server/cli
-          uses("bench", "model base store wire query feed lookup client apiclient feeder argument"),
+          uses("bench", "model util base store wire query feed lookup client apiclient feeder argument"),
           uses(
               "cli",
-              "model base wire store raft client tls http logging command argument routes apiclient feeder kea dhcpd lookup node bench"));
+              "model util base wire store raft client tls http logging command argument routes apiclient feeder kea dhcpd lookup node bench"));
 
   /** The sub-packages of each large package. Each may use only those before it. */
   private static final List<String> LAYERS =

@@ -2,7 +2,6 @@ package bindery.argument;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.base.DaemonThreads;
 import bindery.cli.CommandRun;
 import bindery.cli.cert.TestCertificates;
 import bindery.model.HostPort;
@@ -10,6 +9,7 @@ import bindery.tls.CertificateNameVerifier;
 import bindery.tls.ReloadingTls;
 import bindery.tls.Role;
 import bindery.tls.TlsFiles;
+import bindery.util.DaemonThreads;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

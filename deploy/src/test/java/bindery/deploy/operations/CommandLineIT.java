@@ -3,7 +3,6 @@ package bindery.deploy.operations;
 import static bindery.deploy.judge.MessageAssertions.assertNoJavaInternals;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.base.DaemonThreads;
 import bindery.deploy.testbed.PackagedProgram;
 import bindery.deploy.testbed.PackagedProgram.CommandResult;
 import bindery.deploy.testbed.cluster.Node;
@@ -11,6 +10,7 @@ import bindery.deploy.testbed.cluster.Ports;
 import bindery.deploy.testbed.feeder.JsonPutLines;
 import bindery.deploy.testbed.process.RestartableProcess;
 import bindery.deploy.testbed.process.Terminal;
+import bindery.util.DaemonThreads;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;

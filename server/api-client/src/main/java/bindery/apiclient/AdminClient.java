@@ -1,7 +1,7 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ServerList.Effect;
-import bindery.base.NetworkErrors;
+import bindery.util.NetworkErrors;
 import bindery.v1.AdminGrpc;
 import bindery.v1.BeginHashRequest;
 import bindery.v1.BeginHashResponse;

@@ -1,7 +1,7 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ServerList.Effect;
-import bindery.base.NetworkErrors;
+import bindery.util.NetworkErrors;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;

@@ -1,6 +1,6 @@
 package bindery.apiclient;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 

@@ -1,12 +1,12 @@
 package bindery.apiclient;
 
 import bindery.apiclient.ApiException.Kind;
-import bindery.base.DevPorts;
-import bindery.base.DnsLookup;
-import bindery.base.DurationText;
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
+import bindery.base.NodeApi;
 import bindery.model.HostPort;
+import bindery.util.DnsLookup;
+import bindery.util.DurationText;
+import bindery.util.NetworkErrors;
 import bindery.v1.AdminGrpc;
 import bindery.v1.StatusRequest;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
@@ -484,7 +484,7 @@ public final class ServerList implements AutoCloseable {
     }
     if (cause instanceof Http2Exception) {
       return "this port is not a node's API (the API is at "
-          + DevPorts.apiBeside(server.address().port())
+          + NodeApi.portBeside(server.address().port())
           + ")";
     }
     String text = status.getDescription();
@@ -501,7 +501,7 @@ public final class ServerList implements AutoCloseable {
     if (status.getCode() == Status.Code.UNIMPLEMENTED && text != null) {
       return text
           + " (this is the Raft port, or the node runs a different version; the API is at "
-          + DevPorts.apiBeside(server.address().port())
+          + NodeApi.portBeside(server.address().port())
           + ")";
     }
     if (CLOSED_IMMEDIATELY.equals(text)) {

@@ -1,8 +1,8 @@
 package bindery.bench;
 
-import bindery.base.DnsLookup;
-import bindery.base.Plural;
 import bindery.model.HostPort;
+import bindery.util.DnsLookup;
+import bindery.util.Plural;
 import bindery.wire.Frame;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MessageType;

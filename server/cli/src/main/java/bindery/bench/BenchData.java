@@ -1,11 +1,11 @@
 package bindery.bench;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.OptionCode;
 import bindery.model.RemoteId;
+import bindery.util.Plural;
 import bindery.v1.Exchange;
 import bindery.v1.Item;
 import bindery.v1.LeaseKind;

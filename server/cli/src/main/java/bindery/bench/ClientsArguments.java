@@ -1,6 +1,6 @@
 package bindery.bench;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;

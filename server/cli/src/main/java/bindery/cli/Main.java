@@ -1,6 +1,5 @@
 package bindery.cli;
 
-import bindery.base.DaemonThreads;
 import bindery.cli.node.CompilerDirectives;
 import bindery.cli.node.LocalNodeDefaults;
 import bindery.command.CommandRunner;
@@ -11,6 +10,7 @@ import bindery.command.StandardOutput;
 import bindery.logging.LogbackProvider;
 import bindery.node.Logging;
 import bindery.node.config.NodeEndpoint;
+import bindery.util.DaemonThreads;
 import java.util.Locale;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;

@@ -1,6 +1,6 @@
 package bindery.client;
 
-import bindery.base.DurationText;
+import bindery.util.DurationText;
 import java.time.Duration;
 
 /**

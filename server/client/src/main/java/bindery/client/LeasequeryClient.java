@@ -1,8 +1,8 @@
 package bindery.client;
 
-import bindery.base.DevPorts;
-import bindery.base.DurationText;
 import bindery.model.HostPort;
+import bindery.util.DevPorts;
+import bindery.util.DurationText;
 import bindery.wire.ActiveQuery;
 import bindery.wire.LeaseQuery;
 import bindery.wire.MalformedMessageException;

@@ -1,6 +1,6 @@
 package bindery.client;
 
-import bindery.base.Backoff;
+import bindery.util.Backoff;
 import java.time.Duration;
 
 /**

@@ -1,8 +1,8 @@
 package bindery.client;
 
-import bindery.base.DnsLookup;
 import bindery.model.HostPort;
 import bindery.model.Ipv6Address;
+import bindery.util.DnsLookup;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;

@@ -1,7 +1,7 @@
 package bindery.client;
 
-import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
+import bindery.util.NetworkErrors;
 import java.io.IOException;
 import java.net.Socket;
 

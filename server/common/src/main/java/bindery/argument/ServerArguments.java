@@ -1,12 +1,12 @@
 package bindery.argument;
 
-import bindery.base.DevPorts;
-import bindery.base.Plural;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
 import bindery.client.Requestor;
 import bindery.client.RetryOptions;
 import bindery.model.HostPort;
+import bindery.util.DevPorts;
+import bindery.util.Plural;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package bindery.argument;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.client.LeasequeryClient;
 import bindery.client.SocketLayer;
 import bindery.model.HostPort;
 import bindery.tls.HandshakeDiagnoser;
 import bindery.tls.ReloadingTls;
+import bindery.util.NetworkErrors;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.Socket;

@@ -1,6 +1,6 @@
 package bindery.http;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import java.io.IOException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;

@@ -1,7 +1,7 @@
 package bindery.logging;
 
-import bindery.base.DaemonThreads;
 import bindery.base.VisibleText;
+import bindery.util.DaemonThreads;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;

@@ -1,7 +1,7 @@
 package bindery.tls;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
+import bindery.util.NetworkErrors;
 import java.security.cert.CertificateException;
 import java.util.Locale;
 import java.util.Optional;

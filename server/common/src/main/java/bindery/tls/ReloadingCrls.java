@@ -1,6 +1,6 @@
 package bindery.tls;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.io.IOException;
 import java.nio.file.Files;

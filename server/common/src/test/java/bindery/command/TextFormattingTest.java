@@ -2,8 +2,8 @@ package bindery.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import bindery.base.DurationText;
 import bindery.base.NameSuggester;
+import bindery.util.DurationText;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

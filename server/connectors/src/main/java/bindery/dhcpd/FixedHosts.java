@@ -1,6 +1,5 @@
 package bindery.dhcpd;
 
-import bindery.base.Plural;
 import bindery.base.ProblemType;
 import bindery.base.ProblemType.Impact;
 import bindery.dhcpd.DhcpdConfig.Host;
@@ -12,6 +11,7 @@ import bindery.model.DhcpTime;
 import bindery.model.Duid;
 import bindery.model.Ipv6Prefix;
 import bindery.model.UpdateLimits;
+import bindery.util.Plural;
 import bindery.v1.Exchange;
 import bindery.v1.Finding;
 import bindery.v1.LeaseKind;

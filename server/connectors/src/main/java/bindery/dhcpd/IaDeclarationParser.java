@@ -1,10 +1,10 @@
 package bindery.dhcpd;
 
-import bindery.base.Plural;
 import bindery.dhcpd.Token.Kind;
 import bindery.model.DhcpTime;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
+import bindery.util.Plural;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;
 import bindery.v1.LeaseKind;

@@ -1,7 +1,7 @@
 package bindery.feeder;
 
-import bindery.base.Plural;
 import bindery.model.Duid;
+import bindery.util.Plural;
 import bindery.v1.Exchange;
 
 /** Represents one input record: an update, or input that is malformed, skipped or ignored. */

@@ -1,7 +1,7 @@
 package bindery.feeder;
 
-import bindery.base.Plural;
 import bindery.base.Scheduler;
+import bindery.util.Plural;
 import bindery.v1.Item;
 import java.time.Duration;
 import java.util.function.Consumer;

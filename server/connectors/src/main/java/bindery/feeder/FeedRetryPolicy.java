@@ -1,7 +1,7 @@
 package bindery.feeder;
 
-import bindery.base.Backoff;
-import bindery.base.DnsLookup;
+import bindery.util.Backoff;
+import bindery.util.DnsLookup;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;

@@ -1,6 +1,6 @@
 package bindery.feeder;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 
 /**
  * Marks the position just after a row of a lease file, with a checksum to verify that row when

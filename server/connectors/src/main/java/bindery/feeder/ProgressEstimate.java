@@ -1,6 +1,6 @@
 package bindery.feeder;
 
-import bindery.base.DurationText;
+import bindery.util.DurationText;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

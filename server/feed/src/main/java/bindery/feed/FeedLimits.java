@@ -1,6 +1,6 @@
 package bindery.feed;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import java.time.Duration;
 
 /**

@@ -1,7 +1,6 @@
 package bindery.feed;
 
 import bindery.base.PlainName;
-import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.feed.BatchSegment.Commit;
 import bindery.grpc.ApiCaller;
@@ -18,6 +17,7 @@ import bindery.model.UpdateLimits;
 import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalPriority;
 import bindery.store.StoreView;
+import bindery.util.Plural;
 import bindery.v1.Batch;
 import bindery.v1.CheckFeederResponse;
 import bindery.v1.Exchange;

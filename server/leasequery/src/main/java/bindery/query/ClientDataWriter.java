@@ -1,9 +1,9 @@
 package bindery.query;
 
-import bindery.base.Plural;
 import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
 import bindery.store.row.EncodedClientData;
+import bindery.util.Plural;
 import bindery.wire.Frame;
 
 /**

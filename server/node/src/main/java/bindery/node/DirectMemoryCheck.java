@@ -1,7 +1,7 @@
 package bindery.node;
 
-import bindery.base.Plural;
 import bindery.leasequery.admission.LeasequeryLimits;
+import bindery.util.Plural;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package bindery.node;
 
 import bindery.base.BackgroundRunner;
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;

@@ -1,7 +1,7 @@
 package bindery.admin;
 
-import bindery.base.DurationText;
 import bindery.log.v1.Settings;
+import bindery.util.DurationText;
 import bindery.v1.SetSettingsRequest;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,13 +1,13 @@
 package bindery.admin;
 
 import bindery.admin.health.ClusterHealth;
-import bindery.base.DaemonThreads;
 import bindery.log.v1.Link;
 import bindery.raft.Replica;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.scan.BindingCursor;
 import bindery.store.scan.BindingSelector;
+import bindery.util.DaemonThreads;
 import bindery.v1.ProveResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

@@ -1,12 +1,12 @@
 package bindery.admin;
 
-import bindery.base.DaemonThreads;
 import bindery.grpc.GrpcErrors;
 import bindery.raft.Replica;
 import bindery.raft.model.PinnedRevision;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
 import bindery.store.tool.StoreDigest;
+import bindery.util.DaemonThreads;
 import bindery.v1.BeginHashResponse;
 import bindery.v1.HashRequest;
 import bindery.v1.HashResponse;

@@ -1,12 +1,12 @@
 package bindery.admin;
 
 import bindery.base.HeldSweepAdvice;
-import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Job;
 import bindery.log.v1.Source;
 import bindery.log.v1.Sweep;
 import bindery.store.StoreView;
+import bindery.util.Plural;
 import bindery.v1.JobStatus;
 import java.util.List;
 

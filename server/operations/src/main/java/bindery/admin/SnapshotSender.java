@@ -1,9 +1,9 @@
 package bindery.admin;
 
-import bindery.base.DaemonThreads;
 import bindery.grpc.GrpcErrors;
 import bindery.raft.Replica;
 import bindery.store.StoreView;
+import bindery.util.DaemonThreads;
 import bindery.v1.SaveSnapshotRequest;
 import bindery.v1.SnapshotChunk;
 import io.grpc.Status;

@@ -1,7 +1,7 @@
 package bindery.console;
 
-import bindery.base.DaemonThreads;
 import bindery.store.scan.BindingCensus;
+import bindery.util.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ThreadFactory;

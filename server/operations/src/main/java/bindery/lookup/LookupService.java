@@ -1,10 +1,10 @@
 package bindery.lookup;
 
-import bindery.base.DaemonThreads;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.AuditFields;
 import bindery.grpc.BlockingResponseStream;
 import bindery.tls.CertificatePrincipal;
+import bindery.util.DaemonThreads;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.LeaseHistoryRequest;

@@ -1,6 +1,5 @@
 package bindery.lookup;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.store.StoreView;
@@ -8,6 +7,7 @@ import bindery.store.row.IndexedField;
 import bindery.store.scan.BindingDetails;
 import bindery.store.scan.BindingDetails.LeaseDetails;
 import bindery.store.scan.BindingSearch;
+import bindery.util.Plural;
 import bindery.v1.LookupSummary;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

@@ -1,9 +1,9 @@
 package bindery.watch;
 
-import bindery.base.DaemonThreads;
 import bindery.store.ChangeSource;
 import bindery.store.StoreView;
 import bindery.store.model.StoreException;
+import bindery.util.DaemonThreads;
 import bindery.v1.WatchGrpc;
 import bindery.v1.WatchRequest;
 import bindery.v1.WatchResponse;

@@ -1,9 +1,9 @@
 package bindery.routes;
 
-import bindery.base.Backoff;
 import bindery.client.QueryResult;
 import bindery.routes.BulkQueryRounds.Round;
 import bindery.routes.kernel.InterfaceSnapshot;
+import bindery.util.Backoff;
 import bindery.wire.ClientData;
 import java.time.Duration;
 import java.util.HashSet;

@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.base.Plural;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
@@ -8,6 +7,7 @@ import bindery.model.LeaseKey;
 import bindery.routes.kernel.Expiry;
 import bindery.routes.kernel.HostInterface;
 import bindery.routes.kernel.Neighbor;
+import bindery.util.Plural;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import java.time.InstantSource;

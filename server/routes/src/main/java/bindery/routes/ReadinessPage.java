@@ -1,7 +1,7 @@
 package bindery.routes;
 
-import bindery.base.Plural;
 import bindery.http.PageResponse;
+import bindery.util.Plural;
 
 /** Builds the route service's {@code /readyz} page. */
 final class ReadinessPage {

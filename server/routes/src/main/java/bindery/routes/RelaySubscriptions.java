@@ -1,12 +1,12 @@
 package bindery.routes;
 
-import bindery.base.DaemonThreads;
 import bindery.client.ChangeFollower;
 import bindery.client.ChangeReceiver;
 import bindery.client.ClientOptions;
 import bindery.client.ExchangeObserver;
 import bindery.client.FollowRefusedException;
 import bindery.model.HostPort;
+import bindery.util.DaemonThreads;
 import bindery.wire.ClientData;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.base.DaemonThreads;
 import bindery.client.QueryResult;
 import bindery.http.PageResponse;
 import bindery.http.PageServer;
@@ -13,6 +12,7 @@ import bindery.routes.kernel.KernelRoutes;
 import bindery.routes.kernel.NeighborProbe;
 import bindery.routes.kernel.RouteMonitor;
 import bindery.routes.kernel.RoutesForbiddenException;
+import bindery.util.DaemonThreads;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
 import java.io.PrintWriter;

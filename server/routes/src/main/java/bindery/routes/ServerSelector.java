@@ -1,6 +1,5 @@
 package bindery.routes;
 
-import bindery.base.DaemonThreads;
 import bindery.client.ClientOptions;
 import bindery.client.ExchangeObserver;
 import bindery.client.PipelinePolicy;
@@ -8,6 +7,7 @@ import bindery.client.QueryFailedException;
 import bindery.client.Requestor;
 import bindery.client.RetryOptions;
 import bindery.model.HostPort;
+import bindery.util.DaemonThreads;
 import bindery.wire.LeaseQuery;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;

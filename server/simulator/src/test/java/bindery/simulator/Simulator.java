@@ -1,6 +1,5 @@
 package bindery.simulator;
 
-import bindery.base.Plural;
 import bindery.simulator.day.Day;
 import bindery.simulator.day.DayRunner;
 import bindery.simulator.judge.Score;
@@ -106,7 +105,7 @@ public final class Simulator {
     if (!otherDays.isEmpty()) {
       err.println(
           "Warning: the two runs have played %s differently, such as %s; run both with the same simulator"
-              .formatted(Plural.of(otherDays.size(), "day"), otherDays.get(0)));
+              .formatted(otherDays.size() + (otherDays.size() == 1 ? " day" : " days"), otherDays.get(0)));
     }
     return comparison.hasWorseDay() ? WORSE : 0;
   }

@@ -1,6 +1,5 @@
 package bindery.raft;
 
-import bindery.base.Backoff;
 import bindery.base.DurableFiles;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
@@ -17,6 +16,7 @@ import bindery.raft.storage.StoreRepair;
 import bindery.raft.task.DiskMonitor;
 import bindery.store.BindingStore;
 import bindery.store.model.AppliedIndex;
+import bindery.util.Backoff;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,6 @@
 package bindery.raft;
 
 import bindery.base.BackgroundRunner;
-import bindery.base.Backoff;
 import bindery.base.Quorum;
 import bindery.peer.v1.NodeReport;
 import bindery.peer.v1.ScrubReport;
@@ -13,6 +12,7 @@ import bindery.raft.storage.StoreRepair.Fault;
 import bindery.store.StoreView;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.tool.StoreDigest;
+import bindery.util.Backoff;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.Path;

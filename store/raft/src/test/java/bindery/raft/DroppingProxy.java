@@ -1,9 +1,9 @@
 package bindery.raft;
 
 import bindery.FreePorts;
-import bindery.base.DaemonThreads;
 import bindery.raft.model.ReplicaOptions;
 import bindery.raft.model.ReplicaOptions.MemberIdentity;
+import bindery.util.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

@@ -1,6 +1,6 @@
 package bindery.cli.admin;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import bindery.v1.ClusterStatus;
 import bindery.v1.ClusterStatus.State;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,6 @@
 package bindery.cli.admin;
 
-import bindery.base.DurationText;
+import bindery.util.DurationText;
 import bindery.v1.SourceStatus;
 
 /**

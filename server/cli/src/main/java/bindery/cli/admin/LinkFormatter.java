@@ -1,9 +1,9 @@
 package bindery.cli.admin;
 
 import bindery.base.OpaqueId;
-import bindery.base.Plural;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
+import bindery.util.Plural;
 import bindery.v1.Link;
 import bindery.v1.Prefix;
 import bindery.v1.SourceInterfaceId;

@@ -1,8 +1,8 @@
 package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
-import bindery.base.Plural;
 import bindery.command.CommandException;
+import bindery.util.Plural;
 import bindery.v1.MemberStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
-import bindery.base.DurationText;
-import bindery.base.Plural;
 import bindery.base.Quantity;
 import bindery.command.CommandException;
+import bindery.util.DurationText;
+import bindery.util.Plural;
 import bindery.v1.CountHistoryResponse;
 import bindery.v1.SetSettingsRequest;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package bindery.cli.admin;
 
 import bindery.apiclient.ApiException;
 import bindery.base.HeldSweepAdvice;
-import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
+import bindery.util.Plural;
 import bindery.v1.ExportLeasesRequest;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;

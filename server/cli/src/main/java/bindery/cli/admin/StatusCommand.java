@@ -2,7 +2,6 @@ package bindery.cli.admin;
 
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
-import bindery.base.DurationText;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.cli.api.ApiArguments;
 import bindery.cli.print.FormatArguments;
@@ -10,6 +9,7 @@ import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.model.HostPort;
+import bindery.util.DurationText;
 import bindery.v1.MemberStatus;
 import bindery.v1.Role;
 import bindery.v1.StatusResponse;

@@ -1,8 +1,8 @@
 package bindery.cli.admin;
 
-import bindery.base.Plural;
 import bindery.cli.admin.ApiFanOut.Reply;
 import bindery.command.TableWriter;
+import bindery.util.Plural;
 import bindery.v1.FeederStatus;
 import bindery.v1.JobStatus;
 import bindery.v1.MemberStatus;

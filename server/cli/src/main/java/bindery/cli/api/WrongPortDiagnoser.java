@@ -1,7 +1,6 @@
 package bindery.cli.api;
 
 import bindery.apiclient.ServerList;
-import bindery.base.DevPorts;
 import bindery.base.NodeApi;
 import bindery.client.ClientOptions;
 import bindery.client.LeasequeryClient;
@@ -10,6 +9,7 @@ import bindery.client.UnreachableException;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.HostPort;
+import bindery.util.DevPorts;
 import bindery.wire.LeaseQuery;
 import bindery.wire.QueryKey;
 import java.time.Duration;
@@ -76,7 +76,7 @@ final class WrongPortDiagnoser implements ServerList.Diagnoser {
   private static String wrongPortMessage(HostPort server) {
     return "this is a leasequery port, used by bindery query; this command needs the node's API"
         + " port ("
-        + DevPorts.apiBeside(server.port())
+        + NodeApi.portBeside(server.port())
         + ")";
   }
 

@@ -1,9 +1,9 @@
 package bindery.cli.cert;
 
-import bindery.base.Plural;
 import bindery.command.BaseCommand;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
+import bindery.util.Plural;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.cert.X509CRL;

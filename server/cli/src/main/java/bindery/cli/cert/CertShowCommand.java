@@ -1,11 +1,11 @@
 package bindery.cli.cert;
 
-import bindery.base.Plural;
 import bindery.cli.print.FormatArguments;
 import bindery.command.BaseCommand;
 import bindery.command.ExitCode;
 import bindery.tls.CertificateSubject;
 import bindery.tls.PemFile;
+import bindery.util.Plural;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;

@@ -1,6 +1,5 @@
 package bindery.cli.feed;
 
-import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.base.VisibleText;
 import bindery.cli.print.FormatArguments;
@@ -10,6 +9,7 @@ import bindery.kea.check.KeaChecker;
 import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaRequirement;
+import bindery.util.Plural;
 import bindery.v1.Finding;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;

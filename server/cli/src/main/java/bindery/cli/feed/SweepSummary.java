@@ -3,10 +3,10 @@ package bindery.cli.feed;
 import bindery.apiclient.AdminClient;
 import bindery.apiclient.ServerList;
 import bindery.base.HeldSweepAdvice;
-import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.feeder.FeederId;
 import bindery.feeder.SweepCount;
+import bindery.util.Plural;
 import bindery.v1.JobStatus;
 import java.time.Duration;
 

@@ -1,6 +1,5 @@
 package bindery.cli.lookup;
 
-import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.kea.config.SubnetFinder;
@@ -8,6 +7,7 @@ import bindery.kea.csv.LeaseRowFormatter;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.util.Plural;
 import bindery.v1.FoundLease;
 import bindery.v1.LeaseKind;
 import bindery.wire.RelayData;

@@ -1,11 +1,11 @@
 package bindery.cli.lookup;
 
-import bindery.base.Plural;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
+import bindery.util.Plural;
 import bindery.v1.FindLeasesRequest;
 import bindery.v1.FoundLease;
 import bindery.v1.HoldingPeriod;

@@ -1,6 +1,5 @@
 package bindery.cli.lookup;
 
-import bindery.base.Plural;
 import bindery.cli.print.FormatArguments;
 import bindery.command.CommandException;
 import bindery.command.ExitCode;
@@ -8,6 +7,7 @@ import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
 import bindery.lookup.LookupJson;
+import bindery.util.Plural;
 import bindery.v1.LeaseHistoryRequest;
 import bindery.v1.LeaseHistoryResponse;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,6 @@
 package bindery.cli.lookup;
 
 import bindery.apiclient.LookupClient;
-import bindery.base.Plural;
 import bindery.cli.print.FormatArguments;
 import bindery.cli.print.OutputFormat;
 import bindery.command.CommandException;
@@ -9,6 +8,7 @@ import bindery.command.ExitCode;
 import bindery.command.Invocation;
 import bindery.command.TableWriter;
 import bindery.lookup.LeaseColumns;
+import bindery.util.Plural;
 import bindery.v1.ListRelaysResponse;
 import bindery.v1.RelaySummary;
 import bindery.v1.RequestorQuery;

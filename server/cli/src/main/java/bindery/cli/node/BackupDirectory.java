@@ -1,9 +1,9 @@
 package bindery.cli.node;
 
 import bindery.base.DurableFiles;
-import bindery.base.Plural;
 import bindery.raft.storage.SnapshotFile;
 import bindery.raft.storage.SnapshotFile.ClusterId;
+import bindery.util.Plural;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

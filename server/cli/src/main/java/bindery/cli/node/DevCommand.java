@@ -1,8 +1,8 @@
 package bindery.cli.node;
 
-import bindery.base.DevPorts;
 import bindery.base.StateDirectory;
 import bindery.command.BaseCommand;
+import bindery.util.DevPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

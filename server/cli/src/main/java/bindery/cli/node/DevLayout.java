@@ -1,9 +1,9 @@
 package bindery.cli.node;
 
-import bindery.base.DevPorts;
 import bindery.node.config.LeasequerySettings;
 import bindery.node.config.NodeSettings;
 import bindery.node.config.Setting;
+import bindery.util.DevPorts;
 import java.nio.file.Path;
 import java.util.List;
 

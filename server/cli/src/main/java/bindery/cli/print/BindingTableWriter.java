@@ -1,7 +1,7 @@
 package bindery.cli.print;
 
-import bindery.base.DurationText;
 import bindery.command.TableWriter;
+import bindery.util.DurationText;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import java.io.PrintWriter;

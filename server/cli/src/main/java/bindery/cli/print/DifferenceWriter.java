@@ -1,11 +1,11 @@
 package bindery.cli.print;
 
-import bindery.base.DurationText;
 import bindery.client.merge.LeaseDifference;
 import bindery.client.merge.ToldLease;
 import bindery.command.TableWriter;
 import bindery.model.HostPort;
 import bindery.model.LeaseKey;
+import bindery.util.DurationText;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedWriter;

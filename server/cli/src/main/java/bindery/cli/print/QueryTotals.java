@@ -1,11 +1,11 @@
 package bindery.cli.print;
 
-import bindery.base.Plural;
 import bindery.client.QueryResult;
 import bindery.client.QueryResult.Outcome;
 import bindery.command.ExitCode;
 import bindery.model.HostPort;
 import bindery.model.LeaseKey;
+import bindery.util.Plural;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseOption;
 import bindery.wire.LeaseQuery;

@@ -1,12 +1,12 @@
 package bindery.cli.print;
 
 import bindery.base.NextHopRule;
-import bindery.base.Plural;
 import bindery.model.DhcpTime;
 import bindery.model.LeaseKey;
 import bindery.routes.RouteCalculator;
 import bindery.routes.kernel.Route;
 import bindery.routes.kernel.RouteRules;
+import bindery.util.Plural;
 import bindery.wire.ClientData;
 import java.io.PrintWriter;
 import java.util.List;

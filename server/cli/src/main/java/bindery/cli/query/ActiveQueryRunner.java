@@ -1,6 +1,5 @@
 package bindery.cli.query;
 
-import bindery.base.DurationText;
 import bindery.cli.print.BindingWriter;
 import bindery.cli.print.QueryFormat;
 import bindery.cli.print.QueryTotals;
@@ -11,6 +10,7 @@ import bindery.client.FollowRefusedException;
 import bindery.command.ExitCode;
 import bindery.command.StopHook;
 import bindery.model.HostPort;
+import bindery.util.DurationText;
 import bindery.wire.ClientData;
 import bindery.wire.LeaseQuery;
 import bindery.wire.StatusCode;

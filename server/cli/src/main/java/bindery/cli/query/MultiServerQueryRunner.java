@@ -1,6 +1,5 @@
 package bindery.cli.query;
 
-import bindery.base.Plural;
 import bindery.cli.print.BindingWriter;
 import bindery.cli.print.DifferenceWriter;
 import bindery.cli.print.PcapWriter;
@@ -15,6 +14,7 @@ import bindery.command.CommandException;
 import bindery.command.ExitCode;
 import bindery.command.ProgressLine;
 import bindery.command.StopHook;
+import bindery.util.Plural;
 import bindery.wire.LeaseQuery;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,5 @@
 package bindery.cli.query;
 
-import bindery.base.Plural;
 import bindery.cli.print.BindingCsvWriter;
 import bindery.cli.print.BindingJsonWriter;
 import bindery.cli.print.BindingTableWriter;
@@ -16,6 +15,7 @@ import bindery.client.RetryOptions;
 import bindery.command.Invocation;
 import bindery.command.StopHook;
 import bindery.model.HostPort;
+import bindery.util.Plural;
 import bindery.wire.LeaseQuery;
 import java.io.PrintWriter;
 import java.time.Clock;

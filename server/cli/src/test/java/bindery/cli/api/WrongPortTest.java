@@ -9,13 +9,13 @@ import bindery.apiclient.AdminClient;
 import bindery.apiclient.ApiException;
 import bindery.apiclient.ServerList;
 import bindery.argument.ServerArguments;
-import bindery.base.DevPorts;
 import bindery.base.NodeApi;
 import bindery.cli.CommandRun;
 import bindery.cli.StubApiNode;
 import bindery.cli.StubLeasequeryServer;
 import bindery.cli.feed.FeedJsonCommandTest;
 import bindery.model.HostPort;
+import bindery.util.DevPorts;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -218,11 +218,11 @@ final class WrongPortTest {
 
   @Test
   void ports_ofADevelopmentCluster_areKnown() {
-    assertThat(DevPorts.apiBeside(15_471)).isEqualTo("port 15472 of the same host");
-    assertThat(DevPorts.apiBeside(15_494)).isEqualTo("port 15492 of the same host");
+    assertThat(NodeApi.portBeside(15_471)).isEqualTo("port 15472 of the same host");
+    assertThat(NodeApi.portBeside(15_494)).isEqualTo("port 15492 of the same host");
     assertThat(DevPorts.leasequeryBeside(15_482)).isEqualTo("port 15481 of the same host");
     for (int port : new int[] {15_470, 15_475, 15_561, 5_470, 547}) {
-      assertThat(DevPorts.apiBeside(port)).isEqualTo("api.listen, usually port 5470");
+      assertThat(NodeApi.portBeside(port)).isEqualTo("api.listen, usually port 5470");
     }
   }
 }

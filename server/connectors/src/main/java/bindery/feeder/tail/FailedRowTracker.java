@@ -1,10 +1,10 @@
 package bindery.feeder.tail;
 
-import bindery.base.Backoff;
 import bindery.base.ProblemType;
 import bindery.base.ProblemType.Impact;
 import bindery.feeder.FeedEntry.LineRange;
 import bindery.feeder.FindingSender;
+import bindery.util.Backoff;
 import bindery.v1.Finding;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package bindery.feeder.tail;
 
 import bindery.apiclient.ApiException;
-import bindery.base.Plural;
 import bindery.feeder.EntryCounter;
 import bindery.feeder.FeederRuntime;
 import bindery.feeder.ProgressEstimate;
+import bindery.util.Plural;
 import bindery.v1.StatusResponse;
 import java.time.Duration;
 import java.util.function.Consumer;

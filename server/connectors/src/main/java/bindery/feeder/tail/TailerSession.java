@@ -1,7 +1,6 @@
 package bindery.feeder.tail;
 
 import bindery.apiclient.ApiException;
-import bindery.base.Backoff;
 import bindery.base.Scheduler;
 import bindery.feeder.ConfirmationSender;
 import bindery.feeder.CoverageState;
@@ -16,6 +15,7 @@ import bindery.feeder.FeederRuntime;
 import bindery.feeder.FilePosition;
 import bindery.feeder.ItemTracker;
 import bindery.feeder.StopSignal;
+import bindery.util.Backoff;
 import bindery.v1.Alive;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package bindery.kea.config;
 
-import bindery.base.Backoff;
+import bindery.util.Backoff;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package bindery.kea.config;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,5 @@
 package bindery.kea.csv;
 
-import bindery.base.Plural;
 import bindery.feeder.FeedEntry;
 import bindery.feeder.FeedEntry.Ignored;
 import bindery.feeder.FeedEntry.LineRange;
@@ -15,6 +14,7 @@ import bindery.feeder.tail.OverwriteDetector;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.lease.RelayVariables;
 import bindery.kea.syntax.KeaFormatException;
+import bindery.util.Plural;
 import bindery.v1.Exchange;
 import java.io.Closeable;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package bindery.kea.csv;
 
-import bindery.base.Plural;
 import bindery.kea.lease.MalformedLeaseException;
 import bindery.kea.syntax.KeaFormatException;
+import bindery.util.Plural;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,7 +1,6 @@
 package bindery.kea.link;
 
 import bindery.apiclient.ApiException;
-import bindery.base.Backoff;
 import bindery.feeder.FeederNameGuard;
 import bindery.feeder.LinkSource;
 import bindery.kea.config.BackupAck;
@@ -13,6 +12,7 @@ import bindery.kea.config.KeaConfigState;
 import bindery.kea.config.KeaLink;
 import bindery.kea.config.KeaRefusedException;
 import bindery.kea.config.KeaRequirement;
+import bindery.util.Backoff;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;

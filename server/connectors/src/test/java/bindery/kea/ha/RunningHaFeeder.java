@@ -3,8 +3,8 @@ package bindery.kea.ha;
 import static org.awaitility.Awaitility.await;
 
 import bindery.apiclient.ServerList;
-import bindery.base.DaemonThreads;
 import bindery.metric.PrometheusTextFormatter;
+import bindery.util.DaemonThreads;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.io.IOException;
 import java.net.InetSocketAddress;

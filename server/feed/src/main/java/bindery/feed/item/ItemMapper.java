@@ -1,6 +1,5 @@
 package bindery.feed.item;
 
-import bindery.base.Plural;
 import bindery.log.v1.Alive;
 import bindery.log.v1.BeginSync;
 import bindery.log.v1.Coverage;
@@ -11,6 +10,7 @@ import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.UpdateLimits;
 import bindery.raft.Replica;
+import bindery.util.Plural;
 import bindery.v1.Conflict;
 import bindery.v1.EndReason;
 import bindery.v1.Exchange;

@@ -1,12 +1,12 @@
 package bindery.feed.item;
 
-import bindery.base.Plural;
 import bindery.log.v1.Lease;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
 import bindery.model.LeaseKey.Kind;
 import bindery.model.UpdateLimits;
+import bindery.util.Plural;
 import bindery.v1.LeaseUpdate;
 import bindery.v1.RejectReason;
 import java.nio.charset.StandardCharsets;

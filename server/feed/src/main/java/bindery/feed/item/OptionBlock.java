@@ -1,6 +1,6 @@
 package bindery.feed.item;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import bindery.v1.RejectReason;
 import bindery.wire.MalformedMessageException;
 import bindery.wire.OctetReader;

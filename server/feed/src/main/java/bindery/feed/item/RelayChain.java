@@ -1,6 +1,5 @@
 package bindery.feed.item;
 
-import bindery.base.Plural;
 import bindery.feed.item.OptionBlock.Option;
 import bindery.model.Duid;
 import bindery.model.Ipv6Address;
@@ -8,6 +7,7 @@ import bindery.model.OptionCode;
 import bindery.model.RemoteId;
 import bindery.model.UpdateLimits;
 import bindery.store.model.EntryLimits;
+import bindery.util.Plural;
 import bindery.v1.RejectReason;
 import bindery.v1.RelayHop;
 import bindery.wire.RelayData;

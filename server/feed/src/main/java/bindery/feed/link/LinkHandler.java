@@ -1,7 +1,6 @@
 package bindery.feed.link;
 
 import bindery.base.PlainName;
-import bindery.base.Plural;
 import bindery.base.Scheduler;
 import bindery.grpc.ApiCaller;
 import bindery.grpc.Proposer;
@@ -19,6 +18,7 @@ import bindery.store.LinkUsage;
 import bindery.store.ReadPoint;
 import bindery.store.StoreView;
 import bindery.store.model.Topology;
+import bindery.util.Plural;
 import bindery.v1.CheckLinkUsageRequest;
 import bindery.v1.CheckLinkUsageResponse;
 import bindery.v1.DeleteLinkRequest;

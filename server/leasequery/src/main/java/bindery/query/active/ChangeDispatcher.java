@@ -1,11 +1,11 @@
 package bindery.query.active;
 
-import bindery.base.DaemonThreads;
 import bindery.model.DhcpTime;
 import bindery.store.ChangeListener;
 import bindery.store.model.ClusterTime;
 import bindery.store.row.BindingChange;
 import bindery.store.scan.BindingSelector;
+import bindery.util.DaemonThreads;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;

@@ -2,9 +2,9 @@ package bindery.node.config;
 
 import bindery.base.BackgroundRunner;
 import bindery.base.FileStamp;
-import bindery.base.Plural;
 import bindery.leasequery.admission.RequestorRule;
 import bindery.tls.ValidityPolicy;
+import bindery.util.Plural;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,10 +1,10 @@
 package bindery.node.config;
 
-import bindery.base.DaemonThreads;
-import bindery.base.DnsLookup;
 import bindery.base.Member;
-import bindery.base.NetworkErrors;
 import bindery.model.HostPort;
+import bindery.util.DaemonThreads;
+import bindery.util.DnsLookup;
+import bindery.util.NetworkErrors;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;

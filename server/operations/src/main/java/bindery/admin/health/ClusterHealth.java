@@ -1,13 +1,13 @@
 package bindery.admin.health;
 
 import bindery.base.Member;
-import bindery.base.Plural;
 import bindery.base.Quorum;
 import bindery.model.HostPort;
 import bindery.peer.v1.NodeReport;
 import bindery.raft.model.ReplicaStatus;
 import bindery.raft.model.ReplicaStatus.MemberStatus;
 import bindery.raft.peer.PeerConnectivity;
+import bindery.util.Plural;
 import bindery.v1.ClusterStatus;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package bindery.admin.health;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package bindery.admin.health;
 
-import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.Link;
 import bindery.log.v1.Source;
 import bindery.model.HostPort;
 import bindery.store.StoreView;
 import bindery.store.model.Guests;
+import bindery.util.Plural;
 import bindery.v1.FeederConnection;
 import java.time.Instant;
 import java.util.List;

@@ -1,10 +1,10 @@
 package bindery.admin.health;
 
 import bindery.base.NodeApi;
-import bindery.base.Plural;
 import bindery.base.ProblemType;
 import bindery.base.ProblemType.Alert;
 import bindery.base.ProblemType.Impact;
+import bindery.util.Plural;
 import bindery.v1.CheckStatus;
 import bindery.v1.Problem;
 import java.util.List;

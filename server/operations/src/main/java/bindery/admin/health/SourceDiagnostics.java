@@ -1,7 +1,5 @@
 package bindery.admin.health;
 
-import bindery.base.DurationText;
-import bindery.base.Plural;
 import bindery.log.v1.Feeder;
 import bindery.log.v1.FeederFinding;
 import bindery.log.v1.Job;
@@ -19,6 +17,8 @@ import bindery.store.model.SourceObservation;
 import bindery.store.model.SourceObservation.Misplaced;
 import bindery.store.model.SourceObservation.Ratio;
 import bindery.store.model.SourceObservation.Unlinked;
+import bindery.util.DurationText;
+import bindery.util.Plural;
 import bindery.v1.FeederConnection;
 import java.time.Duration;
 import java.time.Instant;

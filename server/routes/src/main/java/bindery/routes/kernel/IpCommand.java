@@ -1,6 +1,6 @@
 package bindery.routes.kernel;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.json.JsonReadFeature;

@@ -1,6 +1,5 @@
 package bindery.simulator.day;
 
-import bindery.base.Plural;
 import bindery.simulator.judge.Promises;
 import bindery.simulator.kea.Disk;
 import bindery.simulator.kea.HaUpdate;
@@ -182,7 +181,7 @@ final class Host {
   void cutPowerFor(int seconds, int secondsOfRows) {
     powerOffFor(seconds);
     int lost = kea.loseLastRows(secondsOfRows);
-    site.story().addEvent("Host " + name + " loses power, and " + Plural.of(lost, "row"));
+    site.story().addEvent("Host " + name + " loses power, and " + lost + (lost == 1 ? " row" : " rows"));
     if (lost > 0) {
       replaceLeaseFiles(() -> {});
     }

@@ -1,12 +1,12 @@
 package bindery.raft.checkpoint;
 
 import bindery.base.DurableFiles;
-import bindery.base.Plural;
 import bindery.base.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
 import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
+import bindery.util.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

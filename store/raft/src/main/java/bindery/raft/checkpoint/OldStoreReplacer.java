@@ -1,7 +1,6 @@
 package bindery.raft.checkpoint;
 
 import bindery.base.DurableFiles;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloRequest;
 import bindery.raft.model.OldClusterException;
@@ -14,6 +13,7 @@ import bindery.store.BindingStore;
 import bindery.store.migrate.StoreMigration;
 import bindery.store.model.AppliedIndex;
 import bindery.store.model.StoreException;
+import bindery.util.NetworkErrors;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

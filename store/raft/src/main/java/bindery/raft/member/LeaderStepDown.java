@@ -1,9 +1,9 @@
 package bindery.raft.member;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.ratis.RatisServer;
+import bindery.util.NetworkErrors;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

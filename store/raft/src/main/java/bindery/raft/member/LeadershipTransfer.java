@@ -2,11 +2,11 @@ package bindery.raft.member;
 
 import bindery.base.FutureFailure;
 import bindery.base.Member;
-import bindery.base.NetworkErrors;
 import bindery.raft.model.MemberChangeRefusedException;
 import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.ratis.RatisServer;
 import bindery.raft.ratis.RatisTransferClient;
+import bindery.util.NetworkErrors;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.List;

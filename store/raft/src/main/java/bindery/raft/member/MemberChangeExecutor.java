@@ -1,8 +1,6 @@
 package bindery.raft.member;
 
-import bindery.base.DaemonThreads;
 import bindery.base.Member;
-import bindery.base.NetworkErrors;
 import bindery.base.Quorum;
 import bindery.peer.v1.Newcomer;
 import bindery.peer.v1.ReconfigureReply;
@@ -17,6 +15,8 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.PeerSecurity;
 import bindery.raft.peer.RevertDetector;
 import bindery.raft.ratis.RatisServer;
+import bindery.util.DaemonThreads;
+import bindery.util.NetworkErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,5 @@
 package bindery.raft.member;
 
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.ReconfigureReply;
 import bindery.peer.v1.ReconfigureReply.Outcome;
@@ -11,6 +10,7 @@ import bindery.raft.peer.MemberAdmission;
 import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.Peers;
 import bindery.raft.ratis.RatisServer;
+import bindery.util.NetworkErrors;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

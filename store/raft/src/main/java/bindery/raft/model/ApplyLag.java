@@ -1,6 +1,6 @@
 package bindery.raft.model;
 
-import bindery.base.Plural;
+import bindery.util.Plural;
 import java.util.Locale;
 
 /**

@@ -1,7 +1,6 @@
 package bindery.raft.peer;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.HelloRequest;
@@ -11,6 +10,7 @@ import bindery.raft.model.ReplicaOptions.MemberIdentity;
 import bindery.raft.storage.BootstrapPermit;
 import bindery.raft.storage.DataDirectory;
 import bindery.raft.storage.DirectoryMarker;
+import bindery.util.NetworkErrors;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

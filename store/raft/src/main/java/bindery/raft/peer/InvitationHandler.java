@@ -1,10 +1,10 @@
 package bindery.raft.peer;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloRequest;
 import bindery.peer.v1.Identity;
 import bindery.peer.v1.InviteRequest;
+import bindery.util.NetworkErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;

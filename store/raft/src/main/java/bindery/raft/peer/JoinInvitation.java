@@ -2,7 +2,6 @@ package bindery.raft.peer;
 
 import bindery.base.FutureFailure;
 import bindery.base.Member;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.HelloReply;
 import bindery.peer.v1.HelloReply.Verdict;
 import bindery.peer.v1.HelloRequest;
@@ -11,6 +10,7 @@ import bindery.peer.v1.InviteRequest;
 import bindery.peer.v1.Newcomer;
 import bindery.peer.v1.Starts;
 import bindery.raft.model.MemberChangeRefusedException;
+import bindery.util.NetworkErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package bindery.raft.peer;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.LastQueriesReply;
 import bindery.peer.v1.LastQueriesRequest;
+import bindery.util.NetworkErrors;
 import bindery.v1.RequestorQuery;
 import java.io.IOException;
 import java.time.Duration;

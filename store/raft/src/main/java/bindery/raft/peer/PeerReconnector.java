@@ -1,6 +1,6 @@
 package bindery.raft.peer;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;

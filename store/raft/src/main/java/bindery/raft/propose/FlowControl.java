@@ -1,7 +1,6 @@
 package bindery.raft.propose;
 
 import bindery.base.BackgroundRunner;
-import bindery.base.DaemonThreads;
 import bindery.base.Timings;
 import bindery.log.v1.Command;
 import bindery.peer.v1.ProposeReply;
@@ -13,6 +12,7 @@ import bindery.raft.peer.PeerHeartbeats;
 import bindery.raft.peer.Peers;
 import bindery.raft.ratis.CommandMessage;
 import bindery.raft.ratis.LocalLogAppender;
+import bindery.util.DaemonThreads;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;

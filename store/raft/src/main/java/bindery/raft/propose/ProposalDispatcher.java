@@ -1,7 +1,6 @@
 package bindery.raft.propose;
 
 import bindery.base.BackgroundRunner;
-import bindery.base.Backoff;
 import bindery.base.Timings;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
@@ -15,6 +14,7 @@ import bindery.raft.peer.PeerClient;
 import bindery.raft.peer.Peers;
 import bindery.raft.ratis.CommandMessage;
 import bindery.raft.ratis.LocalLogAppender;
+import bindery.util.Backoff;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.time.Duration;

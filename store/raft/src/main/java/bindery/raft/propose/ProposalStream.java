@@ -1,10 +1,10 @@
 package bindery.raft.propose;
 
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
 import bindery.peer.v1.ProposeRequest;
 import bindery.raft.model.ProposalPriority;
+import bindery.util.NetworkErrors;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.List;

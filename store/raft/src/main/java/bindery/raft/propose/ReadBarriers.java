@@ -1,8 +1,6 @@
 package bindery.raft.propose;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
-import bindery.base.Plural;
 import bindery.log.v1.Barrier;
 import bindery.log.v1.Command;
 import bindery.log.v1.Result;
@@ -11,6 +9,8 @@ import bindery.raft.model.CommandLevel;
 import bindery.raft.model.ProposalException;
 import bindery.raft.ratis.AppliedIndexWaiters;
 import bindery.store.ReadPoint;
+import bindery.util.NetworkErrors;
+import bindery.util.Plural;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,9 +1,9 @@
 package bindery.raft.ratis;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
 import bindery.peer.v1.ProposeReply;
 import bindery.peer.v1.ProposeReply.Outcome;
+import bindery.util.NetworkErrors;
 import com.google.protobuf.UnsafeByteOperations;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package bindery.raft.ratis;
 
 import bindery.base.FutureFailure;
-import bindery.base.NetworkErrors;
+import bindery.util.NetworkErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,6 @@
 package bindery.raft.ratis;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

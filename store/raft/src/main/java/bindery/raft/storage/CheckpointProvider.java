@@ -1,7 +1,6 @@
 package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
-import bindery.base.Plural;
 import bindery.base.Sha256;
 import bindery.peer.v1.Checkpoint;
 import bindery.peer.v1.CheckpointFile;
@@ -9,6 +8,7 @@ import bindery.peer.v1.Chunk;
 import bindery.peer.v1.FetchChunk;
 import bindery.peer.v1.OpenCheckpoint;
 import bindery.store.model.AppliedIndex;
+import bindery.util.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;

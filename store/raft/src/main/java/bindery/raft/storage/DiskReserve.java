@@ -1,7 +1,7 @@
 package bindery.raft.storage;
 
 import bindery.base.DurableFiles;
-import bindery.base.Plural;
+import bindery.util.Plural;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

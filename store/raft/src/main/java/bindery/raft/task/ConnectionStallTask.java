@@ -1,11 +1,11 @@
 package bindery.raft.task;
 
-import bindery.base.DaemonThreads;
 import bindery.raft.model.PeriodicTask;
 import bindery.raft.peer.Peers;
 import bindery.raft.ratis.FollowerAppenders;
 import bindery.raft.ratis.FollowerAppenders.Delivery;
 import bindery.raft.ratis.RatisServer;
+import bindery.util.DaemonThreads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -1,7 +1,7 @@
 package bindery.raft.task;
 
-import bindery.base.Backoff;
 import bindery.peer.v1.Progress;
+import bindery.util.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

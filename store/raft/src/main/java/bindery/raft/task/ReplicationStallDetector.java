@@ -1,8 +1,8 @@
 package bindery.raft.task;
 
-import bindery.base.Backoff;
 import bindery.peer.v1.Progress;
 import bindery.raft.peer.PeerHeartbeats;
+import bindery.util.Backoff;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

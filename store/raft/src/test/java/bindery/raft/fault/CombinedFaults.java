@@ -1,9 +1,9 @@
 package bindery.raft.fault;
 
-import bindery.base.DaemonThreads;
 import bindery.raft.fault.FaultPlan.Step;
 import bindery.raft.fault.FaultPlan.Testbed;
 import bindery.raft.fault.SupervisedCluster.Violation;
+import bindery.util.DaemonThreads;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import java.io.IOException;

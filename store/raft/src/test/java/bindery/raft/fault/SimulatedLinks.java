@@ -1,6 +1,6 @@
 package bindery.raft.fault;
 
-import bindery.base.DaemonThreads;
+import bindery.util.DaemonThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;

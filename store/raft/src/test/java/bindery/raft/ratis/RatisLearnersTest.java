@@ -3,12 +3,12 @@ package bindery.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import bindery.base.DaemonThreads;
 import bindery.base.Member;
 import bindery.raft.Replica;
 import bindery.raft.ReplicaParts;
 import bindery.raft.TestCluster;
 import bindery.raft.model.MemberChange;
+import bindery.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,9 +1,9 @@
 package bindery.store.rocks;
 
-import bindery.base.DaemonThreads;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
 import bindery.store.row.ColumnFamily;
+import bindery.util.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;

@@ -1,8 +1,8 @@
 package bindery.store.rocks;
 
-import bindery.base.Plural;
 import bindery.store.model.StoreException;
 import bindery.store.row.Schema;
+import bindery.util.Plural;
 
 /**
  * Configures the store's memory budget and the highest cluster level it accepts.

@@ -1,12 +1,12 @@
 package bindery.store.row;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.Duid;
 import bindery.model.LeaseKey;
 import bindery.model.RemoteId;
 import bindery.model.UpdateLimits;
 import bindery.store.model.StoreDamagedException;
+import bindery.util.Plural;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

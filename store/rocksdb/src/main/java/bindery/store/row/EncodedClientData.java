@@ -1,6 +1,5 @@
 package bindery.store.row;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.model.DhcpTime;
 import bindery.model.Duid;
@@ -10,6 +9,7 @@ import bindery.model.LeaseKey;
 import bindery.model.OptionCode;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
+import bindery.util.Plural;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package bindery.store.row;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.store.model.StoreDamagedException;
 import bindery.store.model.StoreException;
+import bindery.util.Plural;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;

@@ -1,6 +1,5 @@
 package bindery.store.tool;
 
-import bindery.base.Plural;
 import bindery.model.Bytes;
 import bindery.store.history.HistoryEntry;
 import bindery.store.model.StoreException;
@@ -9,6 +8,7 @@ import bindery.store.rocks.RangeScan;
 import bindery.store.row.ColumnFamily;
 import bindery.store.row.HistoryKeys;
 import bindery.store.row.KeyRange;
+import bindery.util.Plural;
 
 /** Checks that every history record is readable and that the index by lease matches the records. */
 final class HistoryVerifier {

@@ -1,9 +1,9 @@
 package bindery.kea.ha.listener;
 
-import bindery.base.NetworkErrors;
 import bindery.feeder.GapTracker;
 import bindery.http.PageResponse;
 import bindery.kea.syntax.JsonText;
+import bindery.util.NetworkErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;

@@ -1,7 +1,7 @@
 package bindery.kea.ha.options;
 
-import bindery.base.Plural;
 import bindery.kea.config.KeaRequirement;
+import bindery.util.Plural;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.URISyntaxException;

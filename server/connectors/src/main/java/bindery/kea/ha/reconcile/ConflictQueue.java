@@ -1,10 +1,10 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.base.Plural;
 import bindery.kea.ha.state.HaContext;
 import bindery.model.Ipv6Address;
 import bindery.model.Ipv6Prefix;
 import bindery.model.LeaseKey;
+import bindery.util.Plural;
 import bindery.v1.Conflict;
 import bindery.v1.LeaseKind;
 import com.google.errorprone.annotations.concurrent.GuardedBy;

@@ -1,7 +1,6 @@
 package bindery.kea.ha.reconcile;
 
 import bindery.base.BackgroundRunner;
-import bindery.base.Backoff;
 import bindery.base.Scheduler;
 import bindery.feeder.GapTracker;
 import bindery.feeder.HeartbeatSender;
@@ -11,6 +10,7 @@ import bindery.kea.ha.server.KeaServerMonitor;
 import bindery.kea.ha.server.KeaServerPoller.PollResult;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.ha.state.UnreportedLeaseDetector;
+import bindery.util.Backoff;
 import bindery.v1.Alive;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,5 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.base.Plural;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.feed.DeliveryResult;
 import bindery.kea.ha.feed.SyncAbortedException;
@@ -15,6 +14,7 @@ import bindery.kea.ha.state.UnreportedLeaseDetector;
 import bindery.kea.lease.InvalidClientException;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.util.Plural;
 import bindery.v1.Conflict;
 import bindery.v1.EndSync;
 import bindery.v1.Exchange;

@@ -1,6 +1,5 @@
 package bindery.kea.ha.reconcile;
 
-import bindery.base.Plural;
 import bindery.kea.ha.feed.ClusterFeed;
 import bindery.kea.ha.reconcile.RecentGrants.Grant;
 import bindery.kea.ha.server.KeaServerMonitor;
@@ -10,6 +9,7 @@ import bindery.kea.ha.server.LeaseBatchReader;
 import bindery.kea.ha.state.HaContext;
 import bindery.kea.lease.KeaLease;
 import bindery.kea.lease.MalformedLeaseException;
+import bindery.util.Plural;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

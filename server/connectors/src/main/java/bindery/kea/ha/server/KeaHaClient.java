@@ -1,8 +1,5 @@
 package bindery.kea.ha.server;
 
-import bindery.base.DaemonThreads;
-import bindery.base.DnsLookup;
-import bindery.base.NetworkErrors;
 import bindery.base.PortProbe;
 import bindery.kea.config.KeaConfigParser;
 import bindery.kea.config.KeaRefusedException;
@@ -11,6 +8,9 @@ import bindery.kea.ha.options.HaSecurity;
 import bindery.kea.syntax.JsonText;
 import bindery.model.Ipv6Address;
 import bindery.model.LeaseKey;
+import bindery.util.DaemonThreads;
+import bindery.util.DnsLookup;
+import bindery.util.NetworkErrors;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;

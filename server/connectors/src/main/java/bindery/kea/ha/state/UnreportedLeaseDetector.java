@@ -1,7 +1,7 @@
 package bindery.kea.ha.state;
 
-import bindery.base.Backoff;
-import bindery.base.Plural;
+import bindery.util.Backoff;
+import bindery.util.Plural;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import java.time.Duration;
 import java.util.function.LongSupplier;

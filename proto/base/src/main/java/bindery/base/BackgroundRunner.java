@@ -1,5 +1,6 @@
 package bindery.base;
 
+import bindery.util.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;

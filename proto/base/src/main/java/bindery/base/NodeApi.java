@@ -1,5 +1,7 @@
 package bindery.base;
 
+import bindery.util.DevPorts;
+
 /** Defines constants that clients and servers of the gRPC API share. */
 public final class NodeApi {
   /** Names the only failed check that cannot cost routes, because its leases arrive another way. */
@@ -39,4 +41,9 @@ public final class NodeApi {
   public static final String NEVER_FED_CHECK = "never-fed";
 
   private NodeApi() {}
+
+  /** Names the API port of the development node with this port, or else the usual one. */
+  public static String portBeside(int port) {
+    return DevPorts.siblingPort(port, DevPorts.API).orElse("api.listen, usually port " + PORT);
+  }
 }

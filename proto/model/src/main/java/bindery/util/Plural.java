@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 /** Formats a count with an English noun that agrees with it, such as "1 binding". */
 public final class Plural {

@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 import bindery.model.DhcpTime;
 import java.time.Duration;

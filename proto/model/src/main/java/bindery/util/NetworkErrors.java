@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 import java.io.EOFException;
 import java.net.ConnectException;

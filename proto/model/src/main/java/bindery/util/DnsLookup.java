@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 import java.io.InterruptedIOException;
 import java.net.InetAddress;

@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 import java.util.Optional;
 
@@ -27,15 +27,8 @@ public final class DevPorts {
 
   private DevPorts() {}
 
-  /**
-   * Returns a hint that names the API port of the node with the given port, or the usual API port
-   * if that is not a development port.
-   */
-  public static String apiBeside(int port) {
-    return siblingPort(port, API).orElse("api.listen, usually port " + NodeApi.PORT);
-  }
 
-  /** Like {@link #apiBeside}, for the leasequery port. */
+  /** Names the leasequery port of the node with this port, or else the usual one. */
   public static String leasequeryBeside(int port) {
     return siblingPort(port, LEASEQUERY).orElse("leasequery.listen, usually port 547");
   }
@@ -45,7 +38,8 @@ public final class DevPorts {
     return isDevPort(port) && offset(port) == LEASEQUERY;
   }
 
-  private static Optional<String> siblingPort(int port, int role) {
+  /** Names another port of the node with this port; empty if that is no development port. */
+  public static Optional<String> siblingPort(int port, int role) {
     return isDevPort(port)
         ? Optional.of("port " + (port - offset(port) + role) + " of the same host")
         : Optional.empty();

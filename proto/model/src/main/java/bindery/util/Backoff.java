@@ -1,4 +1,4 @@
-package bindery.base;
+package bindery.util;
 
 import java.time.Duration;
 

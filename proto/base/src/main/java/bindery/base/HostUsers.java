@@ -1,5 +1,6 @@
 package bindery.base;
 
+import bindery.util.DaemonThreads;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Inet6Address;
