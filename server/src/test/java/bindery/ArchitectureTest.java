@@ -106,7 +106,9 @@ final class ArchitectureTest {
               "node",
               "model util base wire store raft metric tls http logging query leasequery grpc feed watch lookup console admin"),
           // server/cli
-          uses("bench", "model util base store wire query feed lookup client apiclient feeder argument"),
+          uses(
+              "bench",
+              "model util base store wire query feed lookup client apiclient feeder argument"),
           uses(
               "cli",
               "model util base wire store raft client tls http logging command argument routes apiclient feeder kea dhcpd lookup node bench"));

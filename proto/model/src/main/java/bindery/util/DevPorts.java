@@ -27,7 +27,6 @@ public final class DevPorts {
 
   private DevPorts() {}
 
-
   /** Names the leasequery port of the node with this port, or else the usual one. */
   public static String leasequeryBeside(int port) {
     return siblingPort(port, LEASEQUERY).orElse("leasequery.listen, usually port 547");

@@ -105,7 +105,8 @@ public final class Simulator {
     if (!otherDays.isEmpty()) {
       err.println(
           "Warning: the two runs have played %s differently, such as %s; run both with the same simulator"
-              .formatted(otherDays.size() + (otherDays.size() == 1 ? " day" : " days"), otherDays.get(0)));
+              .formatted(
+                  otherDays.size() + (otherDays.size() == 1 ? " day" : " days"), otherDays.get(0)));
     }
     return comparison.hasWorseDay() ? WORSE : 0;
   }

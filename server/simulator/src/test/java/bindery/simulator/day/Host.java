@@ -181,7 +181,8 @@ final class Host {
   void cutPowerFor(int seconds, int secondsOfRows) {
     powerOffFor(seconds);
     int lost = kea.loseLastRows(secondsOfRows);
-    site.story().addEvent("Host " + name + " loses power, and " + lost + (lost == 1 ? " row" : " rows"));
+    site.story()
+        .addEvent("Host " + name + " loses power, and " + lost + (lost == 1 ? " row" : " rows"));
     if (lost > 0) {
       replaceLeaseFiles(() -> {});
     }
