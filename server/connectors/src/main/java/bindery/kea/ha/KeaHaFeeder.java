@@ -19,7 +19,6 @@ import bindery.kea.config.KeaConfigMonitor;
 import bindery.kea.config.KeaRequirement;
 import bindery.kea.ha.feed.HaFeed;
 import bindery.kea.ha.listener.HaListener;
-import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.HaOptions;
 import bindery.kea.ha.options.TrackingLimits;
 import bindery.kea.ha.reconcile.ReconciliationReporter;
@@ -313,14 +312,6 @@ public final class KeaHaFeeder implements LongRunningFeeder {
         runtime.items().revision(),
         SWEEP_COUNT_TIMEOUT,
         context.scheduler());
-  }
-
-  /** Also reads the password files again. */
-  @Override
-  public void reload() {
-    options.security().requiredCredentials().ifPresent(BasicAuthCredentials::reload);
-    options.security().keaCredentials().ifPresent(BasicAuthCredentials::reload);
-    LongRunningFeeder.super.reload();
   }
 
   @Override

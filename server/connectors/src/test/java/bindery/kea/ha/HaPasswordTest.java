@@ -8,6 +8,10 @@ import bindery.kea.ha.options.BasicAuthCredentials;
 import bindery.kea.ha.options.HaSecurity;
 import bindery.v1.Finding;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,6 +72,7 @@ final class HaPasswordTest {
   @Test
   void keasPassword_changedInTheFileFirst_isUsedOnlyWhenKeaRefusesTheOldOne() throws IOException {
     Files.writeString(toKea, "new\n");
+    fixture.feeder().reload();
     awaitPolls();
 
     kea.requireAuthorization(header("bindery", "new"));
@@ -89,8 +94,18 @@ final class HaPasswordTest {
   }
 
   @Test
-  void ownPassword_changedInTheFile_replacesTheOldOneWhenKeaSendsIt() throws IOException {
+  void ownPassword_changedInTheFile_replacesTheOldOneWhenKeaSendsIt() throws Exception {
     Files.writeString(fromKea, "new\n");
+    fixture.feeder().reload();
+    URI status =
+        URI.create("http://127.0.0.1:%d/status".formatted(fixture.feeder().address().getPort()));
+    HttpRequest scrape =
+        HttpRequest.newBuilder(status).header("Authorization", header("kea1", "new")).build();
+    assertThat(
+            HttpClient.newHttpClient()
+                .send(scrape, HttpResponse.BodyHandlers.discarding())
+                .statusCode())
+        .isEqualTo(200);
     assertThat(update("someone", "guess")).startsWith("HTTP/1.1 401");
     assertThat(update("kea1", "old")).startsWith("HTTP/1.1 200");
 
@@ -100,12 +115,11 @@ final class HaPasswordTest {
   }
 
   @Test
-  void ownPassword_afterAReload_isAFindingWhileKeaSendsTheOldOne() throws IOException {
-    Files.writeString(fromKea, "new\n");
-    fixture.feeder().reload();
-
-    assertThat(update("kea1", "old")).startsWith("HTTP/1.1 401");
+  void ownPassword_changedInKeaFirst_isAFindingUntilTheFileHasIt() throws IOException {
+    assertThat(update("kea1", "new")).startsWith("HTTP/1.1 401");
     await().atMost(HaFeederFixture.TIMEOUT).until(() -> findings().contains("feeder-password"));
+
+    Files.writeString(fromKea, "new\n");
 
     assertThat(update("kea1", "new")).startsWith("HTTP/1.1 200");
     await().atMost(HaFeederFixture.TIMEOUT).until(() -> !findings().contains("feeder-password"));

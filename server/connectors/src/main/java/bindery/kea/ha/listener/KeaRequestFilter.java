@@ -92,10 +92,10 @@ public final class KeaRequestFilter extends ChannelInboundHandlerAdapter {
       return true;
     }
     String given = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-    boolean isAccepted = credentials.get().accepts(given);
     // Prometheus may have the same user name, but only gets pages.
-    if (request.method().equals(HttpMethod.POST)
-        && (isAccepted || credentials.get().isUserOf(given))) {
+    boolean isCommand = request.method().equals(HttpMethod.POST);
+    boolean isAccepted = credentials.get().accepts(given, isCommand);
+    if (isCommand && (isAccepted || credentials.get().isUserOf(given))) {
       onPasswordChecked.accept(isAccepted);
     }
     return isAccepted;

@@ -13,8 +13,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Holds a user name, and the password from a file, for HTTP basic authentication.
  *
- * <p>A changed file takes effect only after a refusal or at a reload. An operator can so change the
- * file first, and Kea later. {@code toString} omits the password. Thread-safe.
+ * <p>A changed file takes effect only once Kea refuses the old password, or sends the new one. An
+ * operator can so change the file first, and Kea later. An earlier switch, such as at a reload,
+ * would stop DHCP if Kea waits for its backup servers. {@code toString} omits the password.
+ * Thread-safe.
  */
 public final class BasicAuthCredentials {
   private static final Logger LOG = LoggerFactory.getLogger(BasicAuthCredentials.class);
@@ -79,25 +81,27 @@ public final class BasicAuthCredentials {
     return header;
   }
 
-  /** Reads the file again. If that fails, the password stays. */
-  public void reload() {
+  /** Takes the password from the file, because Kea has refused the current one. */
+  public void onRefused() {
     header = readAgain();
   }
 
   /**
-   * Returns whether a request's Authorization header is right. If it matches only a changed file,
-   * that password replaces the old one.
+   * Returns whether a request's Authorization header has the current password, or that of a changed
+   * file.
+   *
+   * @param isFromKea whether the changed password then replaces the current one
    */
-  public boolean accepts(String given) {
+  public boolean accepts(String given, boolean isFromKea) {
     if (matches(given, header)) {
       return true;
     }
     String inFile = readAgain();
-    if (!matches(given, inFile)) {
-      return false;
+    boolean isChanged = matches(given, inFile);
+    if (isChanged && isFromKea) {
+      header = inFile;
     }
-    header = inFile;
-    return true;
+    return isChanged;
   }
 
   private static boolean matches(String given, String expected) {

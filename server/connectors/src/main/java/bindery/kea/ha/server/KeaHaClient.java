@@ -423,7 +423,7 @@ public final class KeaHaClient implements KeaClient {
     if (response.statusCode() != UNAUTHORIZED) {
       return response;
     }
-    credentials.ifPresent(BasicAuthCredentials::reload);
+    credentials.ifPresent(BasicAuthCredentials::onRefused);
     Optional<String> current = credentials.map(BasicAuthCredentials::header);
     if (current.equals(sent)) {
       return response;
