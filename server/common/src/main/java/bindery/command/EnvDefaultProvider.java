@@ -25,6 +25,8 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
   private static final String PREFIX = "BINDERY_";
   // Matches the leasequery commands, as subcommands or standalone programs.
   private static final Pattern LEASEQUERY_COMMAND = Pattern.compile("[ -](query|routes)\\b");
+  private static final Pattern REMOVED_VARIABLES = Pattern.compile(PREFIX + "(JOIN|KEA_HA_.+)");
+
   // Read by the launcher and quickstart scripts.
   private static final Set<String> SCRIPT_VARIABLES =
       Set.of("BINDERY_JAVA_OPTS", "BINDERY_QUICKSTART_BASE_PORT");
@@ -99,12 +101,17 @@ public final class EnvDefaultProvider implements IDefaultValueProvider {
         .sorted()
         .map(
             variable ->
-                "unknown environment variable "
-                    + variable
-                    + NameSuggester.nearest(variable, known)
-                        .map(name -> " (did you mean " + name + "?)")
-                        .orElse(" (each command's --help lists the variables it reads)"))
+                "unknown environment variable " + variable + " (" + hint(variable, known) + ")")
         .toList();
+  }
+
+  private static String hint(String variable, Set<String> known) {
+    if (REMOVED_VARIABLES.matcher(variable).matches()) {
+      return "it was removed in version 3.0.0; the changelog says what to do";
+    }
+    return NameSuggester.nearest(variable, known)
+        .map(name -> "did you mean " + name + "?")
+        .orElse("each command's --help lists the variables it reads");
   }
 
   private void addNames(CommandLine command, Set<String> names) {

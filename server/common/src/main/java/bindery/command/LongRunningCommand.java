@@ -27,8 +27,9 @@ public final class LongRunningCommand {
     try (StopHook hook = new StopHook(stop, timeout, stopped -> halt(stopped, timeout, err));
         ReloadSignal signal = new ReloadSignal(reload);
         DeadlockDetector deadlocks = new DeadlockDetector()) {
-      hook.start();
+      // Without its handler, SIGHUP would run the hook, and so look like a requested stop.
       signal.start();
+      hook.start();
       deadlocks.start();
       return task.call();
     }

@@ -49,6 +49,12 @@ final class ConfigurationKeptTest {
   }
 
   @Test
+  void removedSection_withoutValues_isNoProblem() throws IOException {
+    assertThat(problems("kea-ha: {}\n")).isEmpty();
+    assertThat(problems("kea-ha:\n  listen:\n")).isEmpty();
+  }
+
+  @Test
   void options_removedOrInvalid_areProblems() throws IOException {
     assertThat(problems("#kea-ha.page: 5\n#gone: 1\nraft:\n  #election-timeout: soon\n"))
         .hasSize(3)

@@ -20,6 +20,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -62,9 +63,21 @@ final class LongRunningFeederRunner {
   int run(FeederFactory factory) throws Exception {
     try (ServerList servers = api.serversForService();
         ServerList adminServers = api.serversForService()) {
-      LongRunningFeeder feeder = factory.create(servers, adminServers);
+      // The signal handlers come first, because creating a feeder takes a while.
+      CompletableFuture<LongRunningFeeder> created = new CompletableFuture<>();
       return LongRunningCommand.run(
-          () -> feed(feeder), feeder.runtime()::stop, feeder::reload, STOP_TIMEOUT, err);
+          () -> {
+            created.complete(factory.create(servers, adminServers));
+            return feed(created.join());
+          },
+          () -> {
+            var unused = created.thenAccept(feeder -> feeder.runtime().stop());
+          },
+          () -> {
+            var unused = created.thenAccept(LongRunningFeeder::reload);
+          },
+          STOP_TIMEOUT,
+          err);
     }
   }
 

@@ -170,6 +170,16 @@ public final class FeedJsonCommandTest {
   }
 
   @Test
+  void removedVariable_isNamedAsRemoved() {
+    Map<String, String> environment =
+        Map.of("BINDERY_KEA_HA_LISTEN", "127.0.0.1:8765", "BINDERY_SERVER", node.address());
+
+    CommandRun run = CommandRun.with(environment, put(1), "feed", "json", "-");
+
+    assertThat(run.err()).contains("BINDERY_KEA_HA_LISTEN (it was removed in version 3.0.0");
+  }
+
+  @Test
   void feed_firstServerDown_failsOver() throws IOException {
     CommandRun run =
         CommandRun.with(

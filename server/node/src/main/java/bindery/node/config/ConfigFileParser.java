@@ -77,7 +77,9 @@ final class ConfigFileParser {
       value.properties().forEach(entry -> readEntry(key + "." + entry.getKey(), entry.getValue()));
     } else if (removal != null) {
       // The sample files of earlier versions have a blank kea-ha section, which sets nothing.
-      if (!value.isNull()) {
+      boolean isBlank =
+          value.isNull() || (value.isObject() && value.valueStream().allMatch(JsonNode::isNull));
+      if (!isBlank) {
         problems.add(
             "%s: the option %s was removed in version 3.0.0; %s".formatted(origin, key, removal));
       }
