@@ -4,6 +4,7 @@ import bindery.kea.syntax.JsonText;
 import bindery.model.Bytes;
 import bindery.model.Ipv6Address;
 import bindery.v1.RelayHop;
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -33,7 +34,11 @@ import java.util.Map;
  * Other keys belong to other hooks.
  */
 public final class RelayInfoParser {
-  private static final JsonMapper MAPPER = JsonMapper.builder().build();
+  // Kea writes only UTF-8, so a damaged cell must not be taken for another encoding.
+  private static final JsonMapper MAPPER =
+      JsonMapper.builder(
+              JsonFactory.builder().disable(JsonFactory.Feature.CHARSET_DETECTION).build())
+          .build();
   private static final int HOP_COUNT_MAX = 255;
 
   // Streaming, because a tree would be much of the cost of a row.
@@ -56,7 +61,7 @@ public final class RelayInfoParser {
     if (text.length == 0) {
       return List.of();
     }
-    try (JsonParser json = MAPPER.createParser(JsonText.decodeUtf8(text))) {
+    try (JsonParser json = MAPPER.getFactory().createParser(text)) {
       return new RelayInfoParser(json).readContext(variables);
     } catch (IOException e) {
       throw notJson(e);
@@ -76,13 +81,13 @@ public final class RelayInfoParser {
     }
   }
 
-  // The input is in memory, so any other error is from the decoding.
   private static MalformedLeaseException notJson(IOException cause) {
     String reason =
         cause instanceof JsonProcessingException syntax
-            ? JsonText.describeError(syntax) + " (expected { \"ISC\": ... })"
-            : "invalid UTF-8";
-    return new MalformedLeaseException("user_context: not JSON: " + reason, cause);
+            ? JsonText.describeError(syntax)
+            : cause.toString();
+    return new MalformedLeaseException(
+        "user_context: not JSON: " + reason + " (expected { \"ISC\": ... })", cause);
   }
 
   private List<RelayHop> readContext(RelayVariables variables)
@@ -168,11 +173,13 @@ public final class RelayInfoParser {
   }
 
   private int readHopCount() throws IOException, MalformedLeaseException {
-    double count = json.currentToken().isNumeric() ? json.getDoubleValue() : -1;
+    boolean isInt =
+        json.isExpectedNumberIntToken() && json.getNumberType() == JsonParser.NumberType.INT;
+    int count = isInt ? json.getIntValue() : -1;
     if (count < 0 || count > HOP_COUNT_MAX) {
       throw invalidHopCount(describeValue());
     }
-    return (int) count;
+    return count;
   }
 
   private ByteString readAddress(String key) throws IOException, MalformedLeaseException {
