@@ -273,10 +273,11 @@ final class ArchitectureTest {
   static final ArchRule BASE_USES_ONLY_THE_JDK_AND_MODEL =
       classes()
           .that()
-          .resideInAPackage("bindery.base..")
+          .resideInAnyPackage("bindery.base..", "bindery.util..")
           .should()
           .onlyDependOnClassesThat()
-          .resideInAnyPackage("bindery.base..", "bindery.model..", "java..", "org.jspecify..");
+          .resideInAnyPackage(
+              "bindery.base..", "bindery.util..", "bindery.model..", "java..", "org.jspecify..");
 
   @ArchTest
   static final ArchRule WIRE_DOES_NO_IO =
@@ -305,7 +306,7 @@ final class ArchitectureTest {
               "bindery.client..",
               "bindery.wire..",
               "bindery.model..",
-              "bindery.base..",
+              "bindery.util..",
               "java..",
               "org.jspecify..",
               "com.google.errorprone.annotations..");
@@ -323,6 +324,7 @@ final class ArchitectureTest {
               "bindery.client..",
               "bindery.wire..",
               "bindery.model..",
+              "bindery.util..",
               "bindery.base..",
               "bindery.http..",
               "bindery.metric..",

@@ -305,7 +305,7 @@ final class DhcpdLeaseFileReaderTest {
    */
   @Test
   void next_realDhcpdFile_returnsGrantsAndReleases() throws Exception {
-    Path written = Checkout.file("server/feeders/src/test/resources/dhcpd/dhcpd6.leases");
+    Path written = Checkout.file("server/connectors/src/test/resources/dhcpd/dhcpd6.leases");
 
     List<Exchange> exchanges =
         read(Files.readString(written, StandardCharsets.ISO_8859_1)).stream()

@@ -23,8 +23,9 @@ final class LeaseDataMask {
       Pattern.compile(
           "event=(feed_part_ignored|kea_lease_refused|kea_request_refused|row_\\w+|store_fault)\\b");
 
-  // A setting of Kea in a remedy, such as "role": "backup". Its value is checked like any word.
-  private static final String SETTING = "(\"[a-z-]+\": )(?:\"([^\"\\\\]*)\")?";
+  // A setting of Kea in a remedy, such as "role": "backup". Its value, or the first one of a list,
+  // is checked like any word.
+  private static final String SETTING = "(\"[a-z-]+\": (?:\\[ )?)(?:\"([^\"\\\\]*)\")?";
 
   // A setting, a quotation or a word. A quotation lacks its end if the message was truncated.
   private static final Pattern TOKEN =
