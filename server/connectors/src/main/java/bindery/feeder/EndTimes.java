@@ -15,8 +15,14 @@ public final class EndTimes {
 
   private EndTimes() {}
 
+  // Runs for every update, so a stream would be a visible part of a new process's CPU time.
   public static boolean hasEnd(Exchange exchange) {
-    return exchange.getLeasesList().stream().anyMatch(EndTimes::isEnd);
+    for (LeaseUpdate lease : exchange.getLeasesList()) {
+      if (isEnd(lease)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean isEnd(LeaseUpdate lease) {

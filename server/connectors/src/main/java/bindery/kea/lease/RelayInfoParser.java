@@ -111,7 +111,7 @@ public final class RelayInfoParser {
 
   /** Moves to the value of the object's next field; false at the end of the object. */
   private boolean nextField() throws IOException {
-    return json.nextToken() == JsonToken.FIELD_NAME && json.nextToken() != null;
+    return json.nextFieldName() != null && json.nextToken() != null;
   }
 
   private void readIsc() throws IOException, MalformedLeaseException {
