@@ -7,7 +7,7 @@ import java.util.function.Predicate;
 
 /**
  * Holds what a long-running feeder knows about the completeness of its updates, and the senders
- * that tell the cluster.
+ * that report it.
  */
 public record CoverageState(
     GapTracker gaps,

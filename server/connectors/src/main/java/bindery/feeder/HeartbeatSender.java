@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends heartbeats ({@code Alive} items), which tell the cluster that the DHCP server runs.
+ * Sends heartbeats ({@code Alive} items), which report that the DHCP server runs.
  *
  * <p>Their interval is a third of the cluster's {@code source-silent-after} setting. It is at most
  * 15 seconds, because the heartbeats of an idle feeder also carry its server's clock. One thread
